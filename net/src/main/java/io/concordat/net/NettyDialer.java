@@ -3,7 +3,6 @@ package io.concordat.net;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.log.LogWriter.Listener;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.Hello.ConnectionRole;
 import io.concordat.net.Hello.RejectReason;

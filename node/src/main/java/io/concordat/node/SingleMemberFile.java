@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -107,6 +108,6 @@ final class SingleMemberFile {
         Files.deleteIfExists(temporary);
         SecretFile.create(temporary, String.join("\n", lines) + "\n");
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(file.toAbsolutePath().getParent());
+        DurableFiles.sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     }
 }

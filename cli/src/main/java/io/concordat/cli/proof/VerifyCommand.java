@@ -65,7 +65,7 @@ public final class VerifyCommand extends ResultCommand {
     }
 
     private int proofs(List<Map<String, Object>> found) {
-        found.forEach(proof -> output.facts(proof.get("ok").equals(true) ? "ok" : "PROVES NOTHING", proof));
+        found.forEach(proof -> output.facts(Boolean.TRUE.equals(proof.get("ok")) ? "ok" : "PROVES NOTHING", proof));
         for (Map<String, Object> proof : found) {
             if (proof.get("ok").equals(false)) {
                 throw new CommandFailed(
