@@ -67,7 +67,7 @@ public final class VerifyCommand extends ResultCommand {
     private int proofs(List<Map<String, Object>> found) {
         found.forEach(proof -> output.facts(Boolean.TRUE.equals(proof.get("ok")) ? "ok" : "PROVES NOTHING", proof));
         for (Map<String, Object> proof : found) {
-            if (proof.get("ok").equals(false)) {
+            if (!Boolean.TRUE.equals(proof.get("ok"))) {
                 throw new CommandFailed(
                         ErrorCode.VERIFICATION_FAILED,
                         proof.get("field") + ": " + proof.get("message"),
