@@ -66,7 +66,6 @@
     <clojure.version>1.12.3</clojure.version>
     <archunit.version>1.4.1</archunit.version>
     <jmh.version>1.37</jmh.version>
-    <module.name>io.concordat</module.name>
     <!-- Histories recorded elsewhere, and the switch that rewrites text scripts, reach the tests through this. -->
     <test.jvm.arguments />
     <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and nothing else. -->
@@ -271,13 +270,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
-          <configuration>
-            <archive>
-              <manifestEntries>
-                <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
-              </manifestEntries>
-            </archive>
-          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -288,6 +280,7 @@
             <argLine>-Xmx1g ${test.jvm.arguments}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
+            <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -343,6 +336,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
+              <!-- Tests use internal packages and the tests of other modules. -->
+              <useModulePath>false</useModulePath>
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

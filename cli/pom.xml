@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-cli</artifactId>
   <name>Concordat cli</name>
-  <properties>
-    <module.name>io.concordat.cli</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

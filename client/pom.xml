@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-client-core</artifactId>
   <name>Concordat client</name>
-  <properties>
-    <module.name>io.concordat.client</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-core</artifactId>
   <name>Concordat consensus-core</name>
-  <properties>
-    <module.name>io.concordat.core</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>org.bouncycastle</groupId>

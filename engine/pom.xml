@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-engine</artifactId>
   <name>Concordat engine</name>
-  <properties>
-    <module.name>io.concordat.engine</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -9,7 +9,6 @@
   <artifactId>concordat-examples</artifactId>
   <name>Concordat examples</name>
   <properties>
-    <module.name>io.concordat.examples</module.name>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-jepsen</artifactId>
   <name>Concordat jepsen</name>
-  <properties>
-    <module.name>io.concordat.jepsen</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>
@@ -61,4 +58,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Automatic-Module-Name>io.concordat.jepsen</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

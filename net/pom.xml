@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-net</artifactId>
   <name>Concordat net</name>
-  <properties>
-    <module.name>io.concordat.net</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

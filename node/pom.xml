@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-node</artifactId>
   <name>Concordat node</name>
-  <properties>
-    <module.name>io.concordat.node</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-pbft</artifactId>
   <name>Concordat pbft</name>
-  <properties>
-    <module.name>io.concordat.pbft</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-raft</artifactId>
   <name>Concordat raft</name>
-  <properties>
-    <module.name>io.concordat.raft</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

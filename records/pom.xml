@@ -9,9 +9,6 @@
   <artifactId>concordat-records</artifactId>
   <name>Concordat records</name>
   <description>Encodes records and sealed interfaces as commands and replies, without code of one's own.</description>
-  <properties>
-    <module.name>io.concordat.records</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

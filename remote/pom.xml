@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-client</artifactId>
   <name>Concordat client</name>
-  <properties>
-    <module.name>io.concordat.remote</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

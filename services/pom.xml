@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-services</artifactId>
   <name>Concordat services</name>
-  <properties>
-    <module.name>io.concordat.services</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

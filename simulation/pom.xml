@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-simulation</artifactId>
   <name>Concordat simulation</name>
-  <properties>
-    <module.name>io.concordat.simulation</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

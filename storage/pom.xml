@@ -8,9 +8,6 @@
   </parent>
   <artifactId>concordat-storage</artifactId>
   <name>Concordat storage</name>
-  <properties>
-    <module.name>io.concordat.storage</module.name>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.Concordat;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Method;
@@ -37,6 +38,7 @@ class DocumentationTest {
     private static final Pattern PRINTS = Pattern.compile("// prints (.+)");
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)(?:#[^)]*)?\\)");
     private static final Path ROOT = root();
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @TempDir
     Path home;
@@ -60,7 +62,7 @@ class DocumentationTest {
 
     @Test
     void F40_everyJavaBlockCompilesAndRunsAsPrinted() throws Exception {
-        List<String> arguments = new ArrayList<>();
+        List<String> arguments = new ArrayList<>(List.of("-cp", CLASS_PATH, Programs.class.getName()));
         List<String> expected = new ArrayList<>();
         for (Path page : pages("docs/use")) {
             String text = Files.readString(page);
@@ -74,13 +76,58 @@ class DocumentationTest {
                         b -> PRINTS.matcher(b).results().map(p -> p.group(1)).forEach(expected::add));
             }
         }
-        // What the pages make with `concordat init`.
-        for (String cluster : List.of("c", "ledger")) {
-            Map<String, String> settings = cluster.equals("c") ? Map.of() : Map.of("groups", cluster);
-            int ports = PortAllocator.freeRun(30);
-            new ClusterInit(home.resolve(cluster), "raft", 3, List.of("127.0.0.1"), ports, settings, false).write();
-        }
+        init("c", Map.of());
+        init("ledger", Map.of("groups", "ledger"));
         assertThat(output(arguments)).contains(expected);
+    }
+
+    @Test
+    void theLedgerRunsOnTheModulePath() throws Exception {
+        String ledger = BLOCK.matcher(Files.readString(ROOT.resolve("README.md")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        assertThat(errorsAsModule(ledger)).isEmpty();
+        init("ledger", Map.of("groups", "ledger"));
+        assertThat(output(List.of("-p", "module" + File.pathSeparator + CLASS_PATH, "-m", "bank/bank.Ledger")))
+                .contains("alice has 5");
+    }
+
+    @Test
+    void aModuleCannotImportAnInternalPackage() throws IOException {
+        assertThat(errorsAsModule("import io.concordat.engine.ReplicaHost;", "io.concordat.engine"))
+                .isEmpty();
+        assertThat(errorsAsModule("import io.concordat.engine.internal.log.RecordLog;", "io.concordat.engine"))
+                .contains("not.exported");
+    }
+
+    /** Compiles one file with the module declaration of the architecture page, and further required modules. */
+    private String errorsAsModule(String source, String... required) throws IOException {
+        Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve("docs/understand/architecture.md")));
+        assertThat(block.find()).isTrue();
+        String declaration = block.group(1);
+        for (String module : required) {
+            declaration = declaration.replace("{", "{ requires " + module + ";");
+        }
+        Path info = Files.writeString(home.resolve("module-info.java"), declaration);
+        Path program = Files.writeString(home.resolve("Ledger.java"), "package bank;\n" + source);
+        String classes = home.resolve("module").toString();
+        List<String> options =
+                List.of("-d", classes, "-cp", classes, "-proc:none", "-nowarn", "-XDrawDiagnostics", "-p", CLASS_PATH);
+        StringWriter errors = new StringWriter();
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        try (var files = compiler.getStandardFileManager(null, null, null)) {
+            compiler.getTask(errors, files, null, options, null, files.getJavaFileObjects(info, program))
+                    .call();
+        }
+        return errors.toString();
+    }
+
+    /** What the pages make with {@code concordat init}. */
+    private void init(String cluster, Map<String, String> settings) throws Exception {
+        int ports = PortAllocator.freeRun(30);
+        new ClusterInit(home.resolve(cluster), "raft", 3, List.of("127.0.0.1"), ports, settings, false).write();
     }
 
     /** It is no module of this build, because users copy it. */
@@ -133,15 +180,14 @@ class DocumentationTest {
 
     private static void compile(String what, Iterable<? extends JavaFileObject> sources, Path classes) {
         StringWriter errors = new StringWriter();
-        List<String> options =
-                List.of("-d", classes.toString(), "-proc:none", "-cp", System.getProperty("java.class.path"));
+        List<String> options = List.of("-d", classes.toString(), "-proc:none", "-cp", CLASS_PATH);
         boolean right = ToolProvider.getSystemJavaCompiler()
                 .getTask(errors, null, null, options, null, sources)
                 .call();
         assertThat(right).as("%s compiles: %s", what, errors).isTrue();
     }
 
-    /** Runs the programs in a process whose working directory is {@link #home}. */
+    /** Runs {@code java} in a process whose working directory is {@link #home}. */
     private String output(List<String> arguments) throws Exception {
         // The simulator logs every fault.
         Path quiet = Files.writeString(home.resolve("quiet.xml"), "<configuration><root level='OFF'/></configuration>");
@@ -150,10 +196,7 @@ class DocumentationTest {
                 "-ea",
                 "-Xmx512m",
                 "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=" + quiet,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Programs.class.getName()));
+                "-Dlogback.configurationFile=" + quiet));
         command.addAll(arguments);
         Path output = home.resolve("output");
         Process process = new ProcessBuilder(command)

@@ -1,0 +1,32 @@
+/** The API for state machines, and the interfaces that protocols and transports implement. */
+@SuppressWarnings("module") // the modules after "to" are built later
+module io.concordat.core {
+    requires transitive org.jspecify;
+    requires com.google.protobuf;
+    requires org.bouncycastle.provider;
+    requires org.slf4j;
+
+    exports io.concordat;
+    exports io.concordat.api;
+    exports io.concordat.batch;
+    exports io.concordat.bytes;
+    exports io.concordat.config;
+    exports io.concordat.crypto;
+    exports io.concordat.error;
+    exports io.concordat.protocol;
+    exports io.concordat.runtime;
+    exports io.concordat.transport;
+
+    // Protobuf reads the fields of generated classes by reflection.
+    exports io.concordat.crypto.wire to
+            com.google.protobuf,
+            io.concordat.simulation;
+    exports io.concordat.transport.wire to
+            com.google.protobuf,
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.node,
+            io.concordat.simulation;
+
+    uses io.concordat.NodeProvider;
+}

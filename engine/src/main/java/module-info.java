@@ -1,0 +1,17 @@
+/** Runs a protocol and a state machine on a disk and a transport. */
+@SuppressWarnings("module") // the modules after "to" are built later
+module io.concordat.engine {
+    requires transitive io.concordat.core;
+    requires com.google.protobuf;
+    requires org.slf4j;
+
+    exports io.concordat.engine;
+    exports io.concordat.engine.disk;
+    exports io.concordat.engine.internal.log to
+            io.concordat.node,
+            io.concordat.simulation,
+            io.concordat.storage;
+    exports io.concordat.engine.internal.snapshot to
+            io.concordat.simulation,
+            io.concordat.storage;
+}

@@ -1,0 +1,18 @@
+/** Connections with Netty and TLS 1.3. */
+@SuppressWarnings("module") // the modules after "to" are built later
+module io.concordat.net {
+    requires io.concordat.core;
+    requires com.google.protobuf;
+    requires io.netty.buffer;
+    requires io.netty.codec;
+    requires io.netty.common;
+    requires io.netty.handler;
+    requires io.netty.transport;
+    requires io.netty.transport.classes.epoll;
+    requires org.bouncycastle.provider;
+    requires org.slf4j;
+
+    exports io.concordat.net to
+            io.concordat.node,
+            io.concordat.remote;
+}

@@ -1,0 +1,15 @@
+/** The client of a cluster that runs in other processes. */
+@SuppressWarnings("module") // the modules after "to" are built later
+module io.concordat.remote {
+    requires transitive io.concordat.services;
+    requires io.concordat.net;
+    requires io.concordat.pbft;
+    requires io.concordat.raft;
+    requires org.tomlj;
+
+    exports io.concordat.remote;
+    exports io.concordat.files to
+            io.concordat.node;
+
+    uses io.concordat.protocol.ProtocolFactory;
+}

@@ -1,0 +1,24 @@
+/** Counters, locks, elections and rate limits, with their clients. */
+@SuppressWarnings("module") // the modules after "to" are built later
+module io.concordat.services {
+    requires transitive io.concordat.client;
+    requires org.slf4j;
+
+    exports io.concordat.services;
+    exports io.concordat.services.counter;
+    exports io.concordat.services.limiter;
+    exports io.concordat.services.lock;
+    exports io.concordat.services.counter.state to
+            io.concordat.simulation;
+    exports io.concordat.services.limiter.state to
+            io.concordat.simulation;
+    exports io.concordat.services.lock.state to
+            io.concordat.simulation;
+
+    uses io.concordat.api.ServiceProvider;
+
+    provides io.concordat.api.ServiceProvider with
+            io.concordat.services.ServiceCatalog.CounterProvider,
+            io.concordat.services.ServiceCatalog.LockProvider,
+            io.concordat.services.ServiceCatalog.LimiterProvider;
+}

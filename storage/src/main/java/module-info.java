@@ -1,0 +1,10 @@
+/** The disk of a node: RocksDB and files. */
+@SuppressWarnings("module") // the modules after "to" are built later
+module io.concordat.storage {
+    requires io.concordat.engine;
+    requires org.slf4j;
+    requires rocksdbjni;
+
+    exports io.concordat.storage to
+            io.concordat.node;
+}
