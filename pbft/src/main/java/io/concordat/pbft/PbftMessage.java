@@ -140,6 +140,11 @@ public sealed interface PbftMessage extends Message {
         public String toString() {
             return statement.toString();
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** PREPARE or COMMIT. */
@@ -147,6 +152,11 @@ public sealed interface PbftMessage extends Message {
         @Override
         public String toString() {
             return statement.toString();
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
         }
     }
 
@@ -173,6 +183,11 @@ public sealed interface PbftMessage extends Message {
         boolean consistent() {
             Hash digest = CheckpointCertificate.digest(index(), chain, root, bytes);
             return statement.matches(Phase.CHECKPOINT, 0, index(), digest);
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
         }
     }
 
@@ -229,6 +244,11 @@ public sealed interface PbftMessage extends Message {
         public String toString() {
             return statement + " with " + prepared.size() + " prepared";
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /**
@@ -277,6 +297,11 @@ public sealed interface PbftMessage extends Message {
         public String toString() {
             return statement + " of " + changes.size() + " with " + proposals.size() + " proposals";
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /**
@@ -302,6 +327,11 @@ public sealed interface PbftMessage extends Message {
                     .u8((active ? 1 : 0) | (asks ? 2 : 0) | (waits ? 4 : 0) | (silent ? 8 : 0))
                     .toBytes();
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** Requests a batch by its digest. */
@@ -309,6 +339,11 @@ public sealed interface PbftMessage extends Message {
         @Override
         public Bytes body() {
             return digest.bytes();
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
         }
     }
 
@@ -322,6 +357,11 @@ public sealed interface PbftMessage extends Message {
         @Override
         public List<Bytes> payload() {
             return List.of(batch.encoded());
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
         }
     }
 
@@ -351,6 +391,11 @@ public sealed interface PbftMessage extends Message {
         public String toString() {
             return "DECIDED s" + index() + " " + certificate.digest() + (more ? " and more" : "");
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** A stable checkpoint, for a replica that missed the CHECKPOINTs. */
@@ -363,6 +408,11 @@ public sealed interface PbftMessage extends Message {
         @Override
         public Bytes body() {
             return certificate.encode(new ByteWriter(512)).toBytes();
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
         }
     }
 
@@ -382,6 +432,11 @@ public sealed interface PbftMessage extends Message {
         public String toString() {
             return "OFFER s" + index() + " of " + id.bytes() + " bytes";
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** A client's bundle that waits at a backup: the primary may have missed it. */
@@ -390,6 +445,11 @@ public sealed interface PbftMessage extends Message {
         public List<Bytes> payload() {
             return List.of(bundle.encoded());
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** A replica that lost its state asks how far the others are. */
@@ -397,6 +457,11 @@ public sealed interface PbftMessage extends Message {
         @Override
         public Bytes body() {
             return new ByteWriter(8).u64(nonce).toBytes();
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
         }
     }
 
@@ -419,5 +484,43 @@ public sealed interface PbftMessage extends Message {
                     .list(changes, Statement::encode)
                     .toBytes();
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
+
+    void accept(int sender, Visitor visitor);
+
+    /** Has no default methods, so that a new message does not compile until it is handled. */
+    interface Visitor {
+        void on(int sender, PrePrepare message);
+
+        void on(int sender, Vote message);
+
+        void on(int sender, Checkpoint message);
+
+        void on(int sender, ViewChange message);
+
+        void on(int sender, NewView message);
+
+        void on(int sender, Beat message);
+
+        void on(int sender, Fetch message);
+
+        void on(int sender, Body message);
+
+        void on(int sender, Decided message);
+
+        void on(int sender, Stable message);
+
+        void on(int sender, Offer message);
+
+        void on(int sender, Forward message);
+
+        void on(int sender, StateRequest message);
+
+        void on(int sender, StateReply message);
     }
 }

@@ -24,7 +24,6 @@ import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.StateTransfer.PbftCompaction;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.AdminRequest.SnapshotRequests;
-import io.concordat.protocol.Dispatch;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message.Relevance;
@@ -35,7 +34,6 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * One replica of PBFT (Castro and Liskov, OSDI'99, with signed messages) as a pure function of its inputs: a step takes
@@ -62,7 +60,8 @@ public final class PbftProtocol implements Protocol {
     private final SnapshotRequests snapshotRequests;
     private final LateVoteFilter lateVotes;
     private final SortedMap<Integer, Long> incarnations = new TreeMap<>();
-    private final Consumer<Event> writable;
+    private final Event.Visitor writable = new WhileWritable();
+    private final PbftMessage.Visitor fromPeers = new FromPeers();
     private boolean failed;
     private long executed;
 
@@ -85,7 +84,6 @@ public final class PbftProtocol implements Protocol {
         recovery.start(start.recovery(), Restoration.explainsView(start));
         this.executed = execution.executed();
         this.lateVotes = new LateVoteFilter(core, execution);
-        this.writable = whileWritable();
     }
 
     @Override
@@ -95,7 +93,7 @@ public final class PbftProtocol implements Protocol {
         if (failed) {
             refuse(event);
         } else {
-            writable.accept(event);
+            event.accept(writable);
             finish(low);
         }
         core.out.announce(role(), core.view.number(), leader());
@@ -103,145 +101,11 @@ public final class PbftProtocol implements Protocol {
         core.out.flush(execution.tail(), effects);
     }
 
-    /** What events mean until a write fails. */
-    private Consumer<Event> whileWritable() {
-        return new Dispatch<>(Event.class)
-                .on(Event.Tick.class, e -> tick())
-                .on(Event.Received.class, this::received)
-                .on(Event.WriteDone.class, e -> execution.writeDone(e.ioSeq()))
-                .on(Event.WriteFailed.class, this::fail)
-                .on(Event.Proposed.class, agreement::proposed)
-                .on(Event.BundlePending.class, e -> requests.wanted(e.bundle()))
-                .on(Event.Due.class, e -> requests.due(e.clusterNanos()))
-                .on(Event.Applied.class, e -> execution.applied(e.index()))
-                .on(Event.RootRead.class, e -> checkpoints.ownRoot(e.index(), e.root(), e.bytes()))
-                .on(Event.LogRead.class, this::logRead)
-                .on(Event.RecordsRead.class, e -> catchup.recordsRead(e.records()))
-                .on(Event.RollbackSuspected.class, e -> recovery.begin())
-                .on(Event.PeerConnected.class, this::connected)
-                .on(Event.PeerUnreachable.class, this::unreachable)
-                .on(Event.SnapshotReady.class, e -> snapshotReady(e.mark()))
-                .on(Event.SnapshotInstalled.class, this::snapshotInstalled)
-                .on(Event.SnapshotFailed.class, e -> transfer.failed(e.id(), e.disproved()))
-                .on(Event.SnapshotRefused.class, e -> snapshotRequests.refused(e.reason()))
-                .on(Event.AdminRequested.class, this::adminRequested)
-                .on(Event.ReadRequested.class, this::refuse)
-                .on(Event.DiskSpace.class, e -> {}) // only Raft refuses proposals when the disk is short of space
-                .complete();
-    }
-
-    private void received(Event.Received event) {
-        if (event.message() instanceof PbftMessage message && core.quorums.contains(event.sender())) {
-            received(event.sender(), message);
-        }
-    }
-
-    private void fail(Event.WriteFailed event) {
-        failed = true;
-        core.out.add(new Effect.Fatal("write " + event.ioSeq() + " failed: " + event.reason()));
-    }
-
-    private void logRead(Event.LogRead event) {
-        if (!execution.logRead(event.token(), event.entries())) {
-            catchup.logRead(event.entries());
-        }
-    }
-
-    private void unreachable(Event.PeerUnreachable event) {
-        if (event.reset() && event.node() == core.view.primary()) {
-            changer.suspect(core.now() + RESET_GRACE_NANOS);
-        }
-    }
-
-    private void snapshotInstalled(Event.SnapshotInstalled event) {
-        if (transfer.swapped(event.id())) {
-            agreement.resume(changer.begun());
-        }
-    }
-
-    /** The state is proved only at checkpoints. The next one comes soon, even without requests of clients. */
-    private void adminRequested(Event.AdminRequested event) {
-        int every = core.config.checkpointEvery();
-        long next = (execution.handed() / every + 1) * every;
-        if (!(event.request() instanceof AdminRequest.TakeSnapshot)) {
-            refuse(event);
-        } else if (snapshotRequests.asked(event.requestId(), next)) {
-            core.out.add(new Effect.TakeSnapshotAt(next));
-        }
-    }
-
-    private void connected(Event.PeerConnected event) {
-        Long before = incarnations.put(event.node(), event.incarnation());
-        if (event.node() != core.view.primary()) {
-            return;
-        }
-        if (before == null || before == event.incarnation()) {
-            changer.unsuspect();
-        } else {
-            // A primary that has restarted proposes nothing more in its view.
-            changer.suspect(core.now() + RESET_GRACE_NANOS);
-        }
-    }
-
     private void snapshotReady(SnapshotMark mark) {
         if (mark.index() <= execution.handed()) {
             compaction.ready(mark);
         } else if (transfer.ready(mark)) {
             requests.clear();
-        }
-    }
-
-    private void tick() {
-        boolean silent = core.view.silent();
-        recovery.tick();
-        if (silent && core.view.votes()) {
-            agreement.resume(changer.begun());
-        }
-        requests.tick(core.view.active() ? core.view.number() : catchup.viewOfOthers());
-        if (pace.tooSlow(execution.executed(), changer.requestTimeout()) && !catchup.behind()) {
-            changer.suspect(core.now());
-        }
-        changer.tick(requests.oldestSince());
-        agreement.proposeForwarded();
-        transfer.tick();
-        boolean snapshotWanted = snapshotRequests.any();
-        if (agreement.fillable() && catchup.needsEmptySlot(snapshotWanted)) {
-            agreement.proposeEmpty();
-        }
-        catchup.tick(requests.waiting(), snapshotWanted || recovery.needsCheckpoint());
-    }
-
-    private void received(int sender, PbftMessage message) {
-        if (message instanceof Vote m) {
-            agreement.received(sender, m);
-        } else if (message instanceof PrePrepare m) {
-            agreement.received(sender, m);
-        } else if (message instanceof Checkpoint m) {
-            checkpoints.received(sender, m);
-        } else if (message instanceof ViewChange m) {
-            changer.received(sender, m);
-        } else if (message instanceof NewView m) {
-            changer.received(sender, m);
-        } else if (message instanceof Beat m) {
-            catchup.received(sender, m);
-        } else if (message instanceof Decided m) {
-            catchup.received(sender, m, agreement.received(sender, m));
-        } else if (message instanceof Fetch m) {
-            agreement.received(sender, m);
-        } else if (message instanceof Body m) {
-            agreement.received(m);
-        } else if (message instanceof Stable m) {
-            checkpoints.received(sender, m);
-        } else if (message instanceof Offer m) {
-            transfer.received(sender, m);
-        } else if (message instanceof Forward m) {
-            if (!agreement.underWay(m.bundle())) {
-                forwarded.received(sender, m.bundle());
-            }
-        } else if (message instanceof StateRequest m) {
-            recovery.received(sender, m);
-        } else if (message instanceof StateReply m) {
-            recovery.received(sender, m);
         }
     }
 
@@ -314,6 +178,230 @@ public final class PbftProtocol implements Protocol {
     @Override
     public long proposableTime(long now) {
         return core.view.leads() ? core.time.at(now) : core.time.expected(now);
+    }
+
+    /** What events mean until a write fails. */
+    private final class WhileWritable implements Event.Visitor {
+        @Override
+        public void on(Event.Tick event) {
+            boolean silent = core.view.silent();
+            recovery.tick();
+            if (silent && core.view.votes()) {
+                agreement.resume(changer.begun());
+            }
+            requests.tick(core.view.active() ? core.view.number() : catchup.viewOfOthers());
+            if (pace.tooSlow(execution.executed(), changer.requestTimeout()) && !catchup.behind()) {
+                changer.suspect(core.now());
+            }
+            changer.tick(requests.oldestSince());
+            agreement.proposeForwarded();
+            transfer.tick();
+            boolean snapshotWanted = snapshotRequests.any();
+            if (agreement.fillable() && catchup.needsEmptySlot(snapshotWanted)) {
+                agreement.proposeEmpty();
+            }
+            catchup.tick(requests.waiting(), snapshotWanted || recovery.needsCheckpoint());
+        }
+
+        @Override
+        public void on(Event.Received event) {
+            if (event.message() instanceof PbftMessage message && core.quorums.contains(event.sender())) {
+                message.accept(event.sender(), fromPeers);
+            }
+        }
+
+        @Override
+        public void on(Event.WriteDone event) {
+            execution.writeDone(event.ioSeq());
+        }
+
+        @Override
+        public void on(Event.WriteFailed event) {
+            failed = true;
+            core.out.add(new Effect.Fatal("write " + event.ioSeq() + " failed: " + event.reason()));
+        }
+
+        @Override
+        public void on(Event.Proposed event) {
+            agreement.proposed(event);
+        }
+
+        @Override
+        public void on(Event.BundlePending event) {
+            requests.wanted(event.bundle());
+        }
+
+        @Override
+        public void on(Event.Due event) {
+            requests.due(event.clusterNanos());
+        }
+
+        @Override
+        public void on(Event.Applied event) {
+            execution.applied(event.index());
+        }
+
+        @Override
+        public void on(Event.RootRead event) {
+            checkpoints.ownRoot(event.index(), event.root(), event.bytes());
+        }
+
+        @Override
+        public void on(Event.LogRead event) {
+            if (!execution.logRead(event.token(), event.entries())) {
+                catchup.logRead(event.entries());
+            }
+        }
+
+        @Override
+        public void on(Event.RecordsRead event) {
+            catchup.recordsRead(event.records());
+        }
+
+        @Override
+        public void on(Event.RollbackSuspected event) {
+            recovery.begin();
+        }
+
+        @Override
+        public void on(Event.PeerConnected event) {
+            Long before = incarnations.put(event.node(), event.incarnation());
+            if (event.node() != core.view.primary()) {
+                return;
+            }
+            if (before == null || before == event.incarnation()) {
+                changer.unsuspect();
+            } else {
+                // A primary that has restarted proposes nothing more in its view.
+                changer.suspect(core.now() + RESET_GRACE_NANOS);
+            }
+        }
+
+        @Override
+        public void on(Event.PeerUnreachable event) {
+            if (event.reset() && event.node() == core.view.primary()) {
+                changer.suspect(core.now() + RESET_GRACE_NANOS);
+            }
+        }
+
+        @Override
+        public void on(Event.SnapshotReady event) {
+            snapshotReady(event.mark());
+        }
+
+        @Override
+        public void on(Event.SnapshotInstalled event) {
+            if (transfer.swapped(event.id())) {
+                agreement.resume(changer.begun());
+            }
+        }
+
+        @Override
+        public void on(Event.SnapshotFailed event) {
+            transfer.failed(event.id(), event.disproved());
+        }
+
+        @Override
+        public void on(Event.SnapshotRefused event) {
+            snapshotRequests.refused(event.reason());
+        }
+
+        /** The state is proved only at checkpoints. The next one comes soon, even without requests of clients. */
+        @Override
+        public void on(Event.AdminRequested event) {
+            int every = core.config.checkpointEvery();
+            long next = (execution.handed() / every + 1) * every;
+            if (!(event.request() instanceof AdminRequest.TakeSnapshot)) {
+                refuse(event);
+            } else if (snapshotRequests.asked(event.requestId(), next)) {
+                core.out.add(new Effect.TakeSnapshotAt(next));
+            }
+        }
+
+        @Override
+        public void on(Event.ReadRequested event) {
+            refuse(event);
+        }
+
+        @Override
+        public void on(Event.DiskSpace event) {
+            // Only Raft refuses proposals when the disk is short of space.
+        }
+    }
+
+    /** Passes each message to the part that it concerns. */
+    private final class FromPeers implements PbftMessage.Visitor {
+        @Override
+        public void on(int sender, Vote message) {
+            agreement.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, PrePrepare message) {
+            agreement.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, Checkpoint message) {
+            checkpoints.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, ViewChange message) {
+            changer.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, NewView message) {
+            changer.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, Beat message) {
+            catchup.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, Decided message) {
+            catchup.received(sender, message, agreement.received(sender, message));
+        }
+
+        @Override
+        public void on(int sender, Fetch message) {
+            agreement.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, Body message) {
+            agreement.received(message);
+        }
+
+        @Override
+        public void on(int sender, Stable message) {
+            checkpoints.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, Offer message) {
+            transfer.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, Forward message) {
+            if (!agreement.underWay(message.bundle())) {
+                forwarded.received(sender, message.bundle());
+            }
+        }
+
+        @Override
+        public void on(int sender, StateRequest message) {
+            recovery.received(sender, message);
+        }
+
+        @Override
+        public void on(int sender, StateReply message) {
+            recovery.received(sender, message);
+        }
     }
 
     /**

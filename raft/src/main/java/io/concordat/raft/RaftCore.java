@@ -36,6 +36,7 @@ final class RaftCore {
     final Acknowledgements acknowledgements = new Acknowledgements();
     final LeadershipTransfer transfer = new LeadershipTransfer(this);
     final ApplyCursor applying;
+    private final RaftMessage.Visitor fromPeers = new FromPeers();
     private final Voter voter = new Voter(this);
     private final TreeMap<Integer, Long> incarnations = new TreeMap<>();
     private RoleState role;
@@ -245,19 +246,7 @@ final class RaftCore {
     }
 
     void received(int sender, RaftMessage message) {
-        if (message instanceof PreVote request) {
-            voter.preVote(sender, request);
-        } else if (message instanceof RequestVote request) {
-            voter.requestVote(sender, request);
-        } else if (message instanceof StateRequest request) {
-            boolean leads = leader == self;
-            StateReply reply = new StateReply(term(), log.lastIndex(), request.nonce(), leads, recovery.stateLost());
-            out.sendAfterSync(sender, reply, ballot.seq()); // a term that a crash can undo must not bind the sender
-        } else if (message instanceof StateReply reply) {
-            recovery.received(sender, reply);
-        } else {
-            receivedInTerm(sender, message);
-        }
+        message.accept(sender, fromPeers);
     }
 
     private void receivedInTerm(int sender, RaftMessage m) {
@@ -328,5 +317,80 @@ final class RaftCore {
 
     void refuseRead(long id) {
         out.add(new Effect.RefuseRead(id));
+    }
+
+    /** Every role answers the first four messages alike. The others go to the current role. */
+    private final class FromPeers implements RaftMessage.Visitor {
+        @Override
+        public void on(int sender, PreVote request) {
+            voter.preVote(sender, request);
+        }
+
+        @Override
+        public void on(int sender, RequestVote request) {
+            voter.requestVote(sender, request);
+        }
+
+        @Override
+        public void on(int sender, StateRequest request) {
+            boolean leads = leader == self;
+            StateReply reply = new StateReply(term(), log.lastIndex(), request.nonce(), leads, recovery.stateLost());
+            out.sendAfterSync(sender, reply, ballot.seq()); // a term that a crash can undo must not bind the sender
+        }
+
+        @Override
+        public void on(int sender, StateReply reply) {
+            recovery.received(sender, reply);
+        }
+
+        @Override
+        public void on(int sender, PreVoteReply message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.VoteReply message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.AppendEntries message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.AppendReply message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.Heartbeat message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, HeartbeatReply message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.InstallSnapshot message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.TimeoutNow message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.ReadIndex message) {
+            receivedInTerm(sender, message);
+        }
+
+        @Override
+        public void on(int sender, RaftMessage.ReadIndexReply message) {
+            receivedInTerm(sender, message);
+        }
     }
 }

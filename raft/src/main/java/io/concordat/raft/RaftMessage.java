@@ -95,10 +95,20 @@ public sealed interface RaftMessage extends Message {
     }
 
     /** Asks whether the receiver would vote for the sender in {@code term + 1}; changes nothing there (thesis §9.6). */
-    record PreVote(long term, long round, long lastTerm, long index) implements RaftMessage {}
+    record PreVote(long term, long round, long lastTerm, long index) implements RaftMessage {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /** {@code term} is the voter's own, higher or lower. */
-    record PreVoteReply(long term, long round, boolean granted) implements RaftMessage {}
+    record PreVoteReply(long term, long round, boolean granted) implements RaftMessage {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /**
      * A promise: the candidate has voted for itself in {@code term}. {@code transfer}: the leader of the previous term
@@ -108,10 +118,20 @@ public sealed interface RaftMessage extends Message {
         RequestVote(long term, long lastTerm, long index) {
             this(term, lastTerm, index, false);
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** A promise when granted: no other candidate gets this vote in {@code term}. */
-    record VoteReply(long term, int candidate, boolean granted) implements Signed {}
+    record VoteReply(long term, int candidate, boolean granted) implements Signed {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /**
      * Entries after {@code previous}. The signature covers the first and the last hash of the chain, and these cover
@@ -147,6 +167,11 @@ public sealed interface RaftMessage extends Message {
             }
             return parts;
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** How an {@link AppendReply} answers. */
@@ -168,23 +193,48 @@ public sealed interface RaftMessage extends Message {
         public long index() {
             return at.index();
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** The leader works. {@code index} is its commit index, limited to what the follower is known to hold. */
-    record Heartbeat(long term, long index, long round, long acknowledged) implements RaftMessage {}
+    record Heartbeat(long term, long index, long round, long acknowledged) implements RaftMessage {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /** The sender had seen no term after {@code term} when {@code round} arrived. {@code full}: its disk is full. */
     record HeartbeatReply(long term, long round, boolean full) implements RaftMessage {
         HeartbeatReply(long term, long round) {
             this(term, round, false);
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** A replica that lost its state asks every member what it may have promised. */
-    record StateRequest(long term, long nonce) implements RaftMessage {}
+    record StateRequest(long term, long nonce) implements RaftMessage {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /** {@code index} is the sender's last one; {@code stateLost}: the sender cannot answer the question itself. */
-    record StateReply(long term, long index, long nonce, boolean leads, boolean stateLost) implements RaftMessage {}
+    record StateReply(long term, long index, long nonce, boolean leads, boolean stateLost) implements RaftMessage {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /**
      * The leader's log no longer holds what the follower lacks: the follower fetches this snapshot from any member,
@@ -206,19 +256,72 @@ public sealed interface RaftMessage extends Message {
         public List<Bytes> payload() {
             return List.of(mark.encode(new ByteWriter(1_024)).toBytes());
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /**
      * The last message of a leadership transfer: the receiver starts an election at once (thesis §3.10). Valid only for
      * exactly the log that it names, which the receiver has acknowledged.
      */
-    record TimeoutNow(long term, long lastTerm, long index) implements Signed {}
+    record TimeoutNow(long term, long lastTerm, long index) implements Signed {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /** A follower asks for the index at which it may answer a read. An incarnation never repeats a {@code nonce}. */
-    record ReadIndex(long term, long nonce) implements RaftMessage {}
+    record ReadIndex(long term, long nonce) implements RaftMessage {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
 
     /** The sender led {@code term} after the question {@code nonce} arrived, and had committed {@code index}. */
-    record ReadIndexReply(long term, long index, long nonce, boolean granted) implements RaftMessage {}
+    record ReadIndexReply(long term, long index, long nonce, boolean granted) implements RaftMessage {
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
+
+    void accept(int sender, Visitor visitor);
+
+    /** Has no default methods, so that a new message does not compile until it is handled. */
+    interface Visitor {
+        void on(int sender, PreVote message);
+
+        void on(int sender, PreVoteReply message);
+
+        void on(int sender, RequestVote message);
+
+        void on(int sender, VoteReply message);
+
+        void on(int sender, AppendEntries message);
+
+        void on(int sender, AppendReply message);
+
+        void on(int sender, Heartbeat message);
+
+        void on(int sender, HeartbeatReply message);
+
+        void on(int sender, StateRequest message);
+
+        void on(int sender, StateReply message);
+
+        void on(int sender, InstallSnapshot message);
+
+        void on(int sender, TimeoutNow message);
+
+        void on(int sender, ReadIndex message);
+
+        void on(int sender, ReadIndexReply message);
+    }
 
     /**
      * Decodes messages outside the replica's loop. Recomputes the hash chain of every AppendEntries, so that the loop

@@ -3,7 +3,6 @@ package io.concordat.raft;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.AdminRequest.SnapshotRequests;
-import io.concordat.protocol.Dispatch;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
@@ -11,7 +10,6 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Raft with pre-vote, check-quorum and ReadIndex (thesis §9.6, §6.2, §6.4). Each step takes one event, lets the current
@@ -22,7 +20,7 @@ public final class RaftProtocol implements Protocol {
     private final RaftCore core;
     private final SnapshotRequests snapshotRequests;
     private final long pauseNanos;
-    private final Consumer<Event> writable;
+    private final Event.Visitor writable = new WhileWritable();
     private long lastTick = Long.MIN_VALUE;
     private boolean failed;
 
@@ -31,7 +29,6 @@ public final class RaftProtocol implements Protocol {
         this.core = new RaftCore(start, out);
         this.snapshotRequests = new SnapshotRequests(out::add);
         this.pauseNanos = core.config.electionNanos() / 2;
-        this.writable = whileWritable();
     }
 
     @Override
@@ -41,7 +38,7 @@ public final class RaftProtocol implements Protocol {
             refuse(event);
         } else {
             notePause(now, event);
-            writable.accept(event);
+            event.accept(writable);
             core.transfer.settle();
             if (core.role() instanceof Leader leader) {
                 leader.announceIntake();
@@ -64,81 +61,6 @@ public final class RaftProtocol implements Protocol {
         if (event instanceof Event.Tick) {
             lastTick = now;
         }
-    }
-
-    /** What events mean until a write fails. */
-    private Consumer<Event> whileWritable() {
-        return new Dispatch<>(Event.class)
-                .on(Event.Tick.class, e -> tick())
-                .on(Event.Received.class, this::received)
-                .on(Event.WriteDone.class, e -> core.writeDone(e.ioSeq()))
-                .on(Event.WriteFailed.class, e -> fail("write " + e.ioSeq() + " failed: " + e.reason()))
-                .on(Event.Applied.class, e -> core.applying.applied(e.index()))
-                .on(Event.LogRead.class, core::logRead)
-                .on(Event.PeerConnected.class, core::connected)
-                .on(Event.PeerUnreachable.class, core::unreachable)
-                .on(Event.RollbackSuspected.class, e -> core.stateLost(e.reason()))
-                .on(Event.DiskSpace.class, e -> core.diskSpace(e.full()))
-                .on(Event.Proposed.class, this::proposed)
-                .on(Event.ReadRequested.class, this::readRequested)
-                .on(Event.AdminRequested.class, this::adminRequested)
-                .on(Event.SnapshotReady.class, this::snapshotReady)
-                .on(Event.SnapshotInstalled.class, e -> core.snapshots.swapped(e.id()))
-                .on(Event.SnapshotFailed.class, e -> core.snapshots.failed(e.id()))
-                .on(Event.SnapshotRefused.class, e -> snapshotRequests.refused(e.reason()))
-                // Only protocols whose members all take requests, or compare their states, receive these.
-                .on(Event.BundlePending.class, e -> {})
-                .on(Event.Due.class, e -> {})
-                .on(Event.RootRead.class, e -> {})
-                .on(Event.RecordsRead.class, e -> {})
-                .complete();
-    }
-
-    private void tick() {
-        core.recovery.tick();
-        core.role().tick();
-    }
-
-    private void received(Event.Received event) {
-        if (event.message() instanceof RaftMessage message) {
-            core.received(event.sender(), message);
-        }
-    }
-
-    private void proposed(Event.Proposed event) {
-        if (core.role() instanceof Leader leader) {
-            leader.proposed(event);
-        } else {
-            refuse(event);
-        }
-    }
-
-    private void readRequested(Event.ReadRequested event) {
-        if (core.role() instanceof Leader leader) {
-            leader.readRequested(event.readId());
-        } else if (core.role() instanceof Follower follower) {
-            follower.readRequested(event.readId());
-        } else {
-            refuse(event);
-        }
-    }
-
-    private void adminRequested(Event.AdminRequested event) {
-        if (event.request() instanceof AdminRequest.TakeSnapshot) {
-            if (snapshotRequests.asked(event.requestId(), core.applying.submitted())) {
-                out.add(new Effect.TakeSnapshot());
-            }
-        } else if (event.request() instanceof AdminRequest.TransferLeadership transfer
-                && core.role() instanceof Leader leader) {
-            core.transfer.request(event.requestId(), transfer.node(), leader);
-        } else {
-            refuse(event);
-        }
-    }
-
-    private void snapshotReady(Event.SnapshotReady event) {
-        core.snapshotReady(event.mark());
-        snapshotRequests.ready(event.mark().index());
     }
 
     /** Answers requests that this replica cannot serve. */
@@ -175,5 +97,130 @@ public final class RaftProtocol implements Protocol {
     @Override
     public long proposableTime(long now) {
         return core.role() instanceof Leader leader ? leader.proposableTime(now) : core.log.lastProposedNanos();
+    }
+
+    /** What events mean until a write fails. */
+    private final class WhileWritable implements Event.Visitor {
+        @Override
+        public void on(Event.Tick event) {
+            core.recovery.tick();
+            core.role().tick();
+        }
+
+        @Override
+        public void on(Event.Received event) {
+            if (event.message() instanceof RaftMessage message) {
+                core.received(event.sender(), message);
+            }
+        }
+
+        @Override
+        public void on(Event.WriteDone event) {
+            core.writeDone(event.ioSeq());
+        }
+
+        @Override
+        public void on(Event.WriteFailed event) {
+            fail("write " + event.ioSeq() + " failed: " + event.reason());
+        }
+
+        @Override
+        public void on(Event.Applied event) {
+            core.applying.applied(event.index());
+        }
+
+        @Override
+        public void on(Event.LogRead event) {
+            core.logRead(event);
+        }
+
+        @Override
+        public void on(Event.PeerConnected event) {
+            core.connected(event);
+        }
+
+        @Override
+        public void on(Event.PeerUnreachable event) {
+            core.unreachable(event);
+        }
+
+        @Override
+        public void on(Event.RollbackSuspected event) {
+            core.stateLost(event.reason());
+        }
+
+        @Override
+        public void on(Event.DiskSpace event) {
+            core.diskSpace(event.full());
+        }
+
+        @Override
+        public void on(Event.Proposed event) {
+            if (core.role() instanceof Leader leader) {
+                leader.proposed(event);
+            } else {
+                refuse(event);
+            }
+        }
+
+        @Override
+        public void on(Event.ReadRequested event) {
+            if (core.role() instanceof Leader leader) {
+                leader.readRequested(event.readId());
+            } else if (core.role() instanceof Follower follower) {
+                follower.readRequested(event.readId());
+            } else {
+                refuse(event);
+            }
+        }
+
+        @Override
+        public void on(Event.AdminRequested event) {
+            if (event.request() instanceof AdminRequest.TakeSnapshot) {
+                if (snapshotRequests.asked(event.requestId(), core.applying.submitted())) {
+                    out.add(new Effect.TakeSnapshot());
+                }
+            } else if (event.request() instanceof AdminRequest.TransferLeadership transfer
+                    && core.role() instanceof Leader leader) {
+                core.transfer.request(event.requestId(), transfer.node(), leader);
+            } else {
+                refuse(event);
+            }
+        }
+
+        @Override
+        public void on(Event.SnapshotReady event) {
+            core.snapshotReady(event.mark());
+            snapshotRequests.ready(event.mark().index());
+        }
+
+        @Override
+        public void on(Event.SnapshotInstalled event) {
+            core.snapshots.swapped(event.id());
+        }
+
+        @Override
+        public void on(Event.SnapshotFailed event) {
+            core.snapshots.failed(event.id());
+        }
+
+        @Override
+        public void on(Event.SnapshotRefused event) {
+            snapshotRequests.refused(event.reason());
+        }
+
+        // Only protocols whose members all take requests, or compare their states, receive the rest.
+
+        @Override
+        public void on(Event.BundlePending event) {}
+
+        @Override
+        public void on(Event.Due event) {}
+
+        @Override
+        public void on(Event.RootRead event) {}
+
+        @Override
+        public void on(Event.RecordsRead event) {}
     }
 }

@@ -14,7 +14,6 @@ import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
-import io.concordat.protocol.Dispatch;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite;
@@ -51,7 +50,7 @@ public final class Replica extends ReplicaLoop {
     private final Clock clock;
     private final Protocol protocol;
     private final Effects effects = new Effects();
-    private final Consumer<Effect> handler;
+    private final Effect.Visitor handler = new FromProtocol();
     private final LogWriter.Listener written = new FromWriter();
     /** Requests of administrators that the protocol has not answered yet. */
     private final TreeMap<Long, Consumer<AdminRequest.Outcome>> adminRequests = new TreeMap<>();
@@ -113,7 +112,6 @@ public final class Replica extends ReplicaLoop {
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(to, message, 0)));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
         this.clients = new Admission(context, keys, backpressure, new FromClients());
-        this.handler = effects();
     }
 
     private static ProtocolStart protocolStart(ReplicaContext context, OpenedGroup group) {
@@ -247,13 +245,6 @@ public final class Replica extends ReplicaLoop {
         step(new Event.AdminRequested(lastAdminRequest, request));
     }
 
-    private void answered(Effect.AdminDone done) {
-        Consumer<AdminRequest.Outcome> requester = adminRequests.remove(done.requestId());
-        if (requester != null) {
-            requester.accept(done.outcome());
-        }
-    }
-
     private void tick() {
         if (!stopped) {
             long due = tickDue;
@@ -290,7 +281,7 @@ public final class Replica extends ReplicaLoop {
         protocol.step(now, event, effects);
         lastWrite = 0;
         for (Effect effect : effects.list()) {
-            handler.accept(effect);
+            effect.accept(handler);
         }
         stateLoss.stepped();
         return lastWrite;
@@ -299,7 +290,7 @@ public final class Replica extends ReplicaLoop {
     private void received(int sender, Message message, Runnable taken) {
         taken.run();
         if (message instanceof SnapshotMessage piece) {
-            snapshots.received(sender, piece);
+            piece.accept(sender, snapshots);
         } else {
             step(new Event.Received(sender, message));
         }
@@ -335,46 +326,6 @@ public final class Replica extends ReplicaLoop {
         }
     }
 
-    /** Carries out the effects of a step, in order. Called within the step, so it must not step again. */
-    private Consumer<Effect> effects() {
-        return new Dispatch<>(Effect.class)
-                .on(Effect.Write.class, e -> write(e.write()))
-                .on(Effect.Send.class, e -> peers.send(e.to(), e.message(), e.afterSeq()))
-                .on(
-                        Effect.ReadLog.class,
-                        e -> read(log -> new Event.LogRead(e.token(), log.read(e.from(), e.to(), e.maxBytes()))))
-                .on(
-                        Effect.ReadRecords.class,
-                        e -> read(log -> new Event.RecordsRead(
-                                e.token(), log.records(e.kind(), e.from(), e.to(), e.maxBytes()))))
-                .on(Effect.Apply.class, e -> apply(e.entries()))
-                .on(Effect.ServeRead.class, this::serveRead)
-                .on(Effect.RefuseRead.class, e -> reads.refuse(e.readId(), role.leader()))
-                .on(Effect.Accepted.class, proposals::accepted)
-                .on(Effect.Refused.class, e -> proposals.refused(e.proposalId()))
-                .on(Effect.Intake.class, proposals::intake)
-                .on(Effect.RoleChanged.class, this::roleChanged)
-                .on(Effect.InstallSnapshot.class, snapshots::install)
-                .on(Effect.AbandonInstall.class, snapshots::abandon)
-                .on(Effect.SwapState.class, snapshots::swap)
-                .on(Effect.ReadRoot.class, e -> snapshots.readRoot(e.index()))
-                .on(Effect.Compact.class, e -> snapshots.compacted(lastWrite))
-                .on(Effect.TakeSnapshot.class, e -> applier.takeSnapshot())
-                .on(Effect.TakeSnapshotAt.class, e -> applier.takeSnapshotAt(e.index()))
-                .on(Effect.AdminDone.class, this::answered)
-                .on(Effect.ReportByzantine.class, peers::byzantine)
-                .on(Effect.Dropped.class, peers::dropped)
-                .on(Effect.Fatal.class, e -> stopNode(e.reason()))
-                .complete();
-    }
-
-    private void write(LogWrite write) {
-        lastWrite = write.ioSeq();
-        progress.submitted(write);
-        snapshots.submitted(write);
-        context.writer().submit(context.opened().log(), write, written);
-    }
-
     private void read(LogQuery query) {
         context.readLoop().execute(() -> {
             try {
@@ -390,35 +341,144 @@ public final class Replica extends ReplicaLoop {
         context.fail(reason);
     }
 
-    private void apply(List<LogEntry> entries) {
-        progress.applying(entries);
-        applier.apply(entries);
-    }
-
-    private void serveRead(Effect.ServeRead read) {
-        List<PendingReads.Read> queries = reads.serve(read.readId());
-        if (!queries.isEmpty()) {
-            applier.read(read.index(), queries);
-        }
-    }
-
-    private void roleChanged(Effect.RoleChanged change) {
-        Effect.RoleChanged before = role;
-        role = change;
-        status = protocol.status();
-        roleListeners.forEach(Runnable::run);
-        if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
-            stateLoss.noticed();
-        }
-        logLeader(before, change);
-        proposals.roleChanged(before);
-        if (before.role().leads() && !change.role().leads()) {
-            reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
-        }
-    }
-
     private interface LogQuery {
         Event on(RecordLog log) throws StorageException;
+    }
+
+    /** Carries out the effects of a step, in order. Called within the step, so it must not step again. */
+    private final class FromProtocol implements Effect.Visitor {
+        @Override
+        public void on(Effect.Write effect) {
+            LogWrite write = effect.write();
+            lastWrite = write.ioSeq();
+            progress.submitted(write);
+            snapshots.submitted(write);
+            context.writer().submit(context.opened().log(), write, written);
+        }
+
+        @Override
+        public void on(Effect.Send effect) {
+            peers.send(effect.to(), effect.message(), effect.afterSeq());
+        }
+
+        @Override
+        public void on(Effect.ReadLog effect) {
+            read(log -> new Event.LogRead(effect.token(), log.read(effect.from(), effect.to(), effect.maxBytes())));
+        }
+
+        @Override
+        public void on(Effect.ReadRecords effect) {
+            read(log -> new Event.RecordsRead(
+                    effect.token(), log.records(effect.kind(), effect.from(), effect.to(), effect.maxBytes())));
+        }
+
+        @Override
+        public void on(Effect.Apply effect) {
+            progress.applying(effect.entries());
+            applier.apply(effect.entries());
+        }
+
+        @Override
+        public void on(Effect.ServeRead read) {
+            List<PendingReads.Read> queries = reads.serve(read.readId());
+            if (!queries.isEmpty()) {
+                applier.read(read.index(), queries);
+            }
+        }
+
+        @Override
+        public void on(Effect.RefuseRead effect) {
+            reads.refuse(effect.readId(), role.leader());
+        }
+
+        @Override
+        public void on(Effect.Accepted effect) {
+            proposals.accepted(effect);
+        }
+
+        @Override
+        public void on(Effect.Refused effect) {
+            proposals.refused(effect.proposalId());
+        }
+
+        @Override
+        public void on(Effect.Intake effect) {
+            proposals.intake(effect);
+        }
+
+        @Override
+        public void on(Effect.RoleChanged change) {
+            Effect.RoleChanged before = role;
+            role = change;
+            status = protocol.status();
+            roleListeners.forEach(Runnable::run);
+            if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
+                stateLoss.noticed();
+            }
+            logLeader(before, change);
+            proposals.roleChanged(before);
+            if (before.role().leads() && !change.role().leads()) {
+                reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
+            }
+        }
+
+        @Override
+        public void on(Effect.InstallSnapshot effect) {
+            snapshots.install(effect);
+        }
+
+        @Override
+        public void on(Effect.AbandonInstall effect) {
+            snapshots.abandon(effect);
+        }
+
+        @Override
+        public void on(Effect.SwapState effect) {
+            snapshots.swap(effect);
+        }
+
+        @Override
+        public void on(Effect.ReadRoot effect) {
+            snapshots.readRoot(effect.index());
+        }
+
+        @Override
+        public void on(Effect.Compact effect) {
+            snapshots.compacted(lastWrite);
+        }
+
+        @Override
+        public void on(Effect.TakeSnapshot effect) {
+            applier.takeSnapshot();
+        }
+
+        @Override
+        public void on(Effect.TakeSnapshotAt effect) {
+            applier.takeSnapshotAt(effect.index());
+        }
+
+        @Override
+        public void on(Effect.AdminDone done) {
+            Consumer<AdminRequest.Outcome> requester = adminRequests.remove(done.requestId());
+            if (requester != null) {
+                requester.accept(done.outcome());
+            }
+        }
+
+        @Override
+        public void on(Effect.ReportByzantine effect) {
+            peers.byzantine(effect);
+        }
+
+        @Override
+        public void on(Effect.Dropped effect) {
+            peers.dropped(effect);
+        }
+
+        @Override
+        public void on(Effect.Fatal effect) {
+            stopNode(effect.reason());
+        }
     }
 
     /** On the log writer's loop. */

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Installs, serves and removes a replica's snapshots, as the protocol asks for it. Confined to the loop. */
-final class ReplicaSnapshots {
+final class ReplicaSnapshots implements SnapshotMessage.Visitor {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSnapshots.class);
 
     private static final long ROOT_WAIT_NANOS = 60_000_000_000L;
@@ -66,18 +66,32 @@ final class ReplicaSnapshots {
         this.membersAreTrusted = !context.everyMember();
     }
 
-    void received(int sender, SnapshotMessage message) {
-        if (message instanceof SnapshotMessage.Ask ask) {
-            server.asked(sender, ask);
-        } else if (message instanceof SnapshotMessage.Taken taken) {
-            if (!membersAreTrusted) {
-                // Checkpoints compare the states. One member alone must not raise the alarm.
-                return;
-            }
-            // It reads the list of snapshots, which waits for the disk while old ones are removed.
-            pool.execute(() -> server.compare(sender, taken));
-        } else if (fetch != null) {
-            fetch.received(sender, message);
+    @Override
+    public void on(int sender, SnapshotMessage.Ask ask) {
+        server.asked(sender, ask);
+    }
+
+    @Override
+    public void on(int sender, SnapshotMessage.Taken taken) {
+        if (!membersAreTrusted) {
+            // Checkpoints compare the states. One member alone must not raise the alarm.
+            return;
+        }
+        // It reads the list of snapshots, which waits for the disk while old ones are removed.
+        pool.execute(() -> server.compare(sender, taken));
+    }
+
+    @Override
+    public void on(int sender, SnapshotMessage.Piece piece) {
+        if (fetch != null) {
+            fetch.received(sender, piece);
+        }
+    }
+
+    @Override
+    public void on(int sender, SnapshotMessage.Absent absent) {
+        if (fetch != null) {
+            fetch.received(sender, absent);
         }
     }
 

@@ -56,6 +56,11 @@ public sealed interface SnapshotMessage extends Message {
         public int kind() {
             return SnapshotCodec.ASK;
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** The manifest or one chunk; not verified yet. */
@@ -68,6 +73,11 @@ public sealed interface SnapshotMessage extends Message {
         @Override
         public List<Bytes> payload() {
             return List.of(content);
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
         }
     }
 
@@ -85,6 +95,11 @@ public sealed interface SnapshotMessage extends Message {
         public int number() {
             return 0;
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
     }
 
     /** The sender does not have what was asked for. */
@@ -93,6 +108,24 @@ public sealed interface SnapshotMessage extends Message {
         public int kind() {
             return SnapshotCodec.ABSENT;
         }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
+
+    void accept(int sender, Visitor visitor);
+
+    /** Has no default methods, so that a new message does not compile until it is handled. */
+    interface Visitor {
+        void on(int sender, Ask message);
+
+        void on(int sender, Piece message);
+
+        void on(int sender, Taken message);
+
+        void on(int sender, Absent message);
     }
 
     /** Decodes snapshot messages; all other kinds go to the protocol's own codec. Stateless. */
