@@ -28,18 +28,37 @@ public final class CounterMessages {
     private CounterMessages() {}
 
     public static Bytes encode(CounterCommand command, Bytes payload) {
-        if (command instanceof CounterCommand.Add add) {
-            return encode(ADD, add.name(), payload, add.delta());
-        } else if (command instanceof CounterCommand.Set set) {
-            return encode(SET, set.name(), payload, set.value());
-        } else if (command instanceof CounterCommand.CompareAndSet cas) {
-            return encode(COMPARE_AND_SET, cas.name(), payload, cas.expected(), cas.value());
-        } else if (command instanceof CounterCommand.BoundedAdd add) {
-            return encode(BOUNDED_ADD, add.name(), payload, add.delta(), add.least(), add.most());
-        } else if (command instanceof CounterCommand.Expire expire) {
-            return encode(EXPIRE, expire.name(), payload, expire.nanos());
-        }
-        return encode(DELETE, command.name(), payload);
+        return command.accept(new CounterCommand.Visitor<Bytes>() {
+            @Override
+            public Bytes on(CounterCommand.Add add) {
+                return encode(ADD, add.name(), payload, add.delta());
+            }
+
+            @Override
+            public Bytes on(CounterCommand.Set set) {
+                return encode(SET, set.name(), payload, set.value());
+            }
+
+            @Override
+            public Bytes on(CounterCommand.CompareAndSet cas) {
+                return encode(COMPARE_AND_SET, cas.name(), payload, cas.expected(), cas.value());
+            }
+
+            @Override
+            public Bytes on(CounterCommand.BoundedAdd add) {
+                return encode(BOUNDED_ADD, add.name(), payload, add.delta(), add.least(), add.most());
+            }
+
+            @Override
+            public Bytes on(CounterCommand.Expire expire) {
+                return encode(EXPIRE, expire.name(), payload, expire.nanos());
+            }
+
+            @Override
+            public Bytes on(CounterCommand.Delete delete) {
+                return encode(DELETE, delete.name(), payload);
+            }
+        });
     }
 
     private static Bytes encode(int operation, Bytes name, Bytes payload, long... values) {
@@ -162,24 +181,71 @@ public final class CounterMessages {
         Bytes name();
 
         /** Refused with COUNTER_OVERFLOW if the sum does not fit 64 bits. */
-        record Add(Bytes name, long delta) implements CounterCommand {}
+        record Add(Bytes name, long delta) implements CounterCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
-        record Set(Bytes name, long value) implements CounterCommand {}
+        record Set(Bytes name, long value) implements CounterCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /** Refused with CAS_MISMATCH if the value is not {@code expected}. */
-        record CompareAndSet(Bytes name, long expected, long value) implements CounterCommand {}
+        record CompareAndSet(Bytes name, long expected, long value) implements CounterCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /** Refused with COUNTER_OVERFLOW if the sum is not within [least, most]. */
-        record BoundedAdd(Bytes name, long delta, long least, long most) implements CounterCommand {}
+        record BoundedAdd(Bytes name, long delta, long least, long most) implements CounterCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /** Brings it back to 0, and answers with the value before. */
-        record Delete(Bytes name) implements CounterCommand {}
+        record Delete(Bytes name) implements CounterCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /**
          * Deletes it {@code nanos} of cluster time from now; 0: never. Other commands leave the deadline as it is.
          * Without effect on a counter that holds 0.
          */
-        record Expire(Bytes name, long nanos) implements CounterCommand {}
+        record Expire(Bytes name, long nanos) implements CounterCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
+
+        <R> R accept(Visitor<R> visitor);
+
+        /** Has no default methods, so that a new command does not compile until it is handled. */
+        interface Visitor<R> {
+            R on(Add command);
+
+            R on(Set command);
+
+            R on(CompareAndSet command);
+
+            R on(BoundedAdd command);
+
+            R on(Delete command);
+
+            R on(Expire command);
+        }
     }
 
     /**

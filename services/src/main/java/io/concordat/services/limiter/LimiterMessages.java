@@ -20,16 +20,31 @@ public final class LimiterMessages {
         int HOLDER_BYTES = 16;
 
         /** Takes {@code cost} tokens if there are as many. {@code limit} replaces the stored one; null uses that. */
-        record Take(Bytes name, long cost, @Nullable RateLimit limit) implements LimiterRequest {}
+        record Take(Bytes name, long cost, @Nullable RateLimit limit) implements LimiterRequest {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /** A query: what {@link Take} would answer. It writes nothing. */
-        record Peek(Bytes name, long cost, @Nullable RateLimit limit) implements LimiterRequest {}
+        record Peek(Bytes name, long cost, @Nullable RateLimit limit) implements LimiterRequest {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /**
          * Stores a limit for a name, or for all names with a prefix when {@code pattern} ends in {@code *}; null
          * removes it.
          */
-        record Store(Bytes pattern, @Nullable RateLimit limit) implements LimiterRequest {}
+        record Store(Bytes pattern, @Nullable RateLimit limit) implements LimiterRequest {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /**
          * Renews what a client has reserved, see {@link LocalLimiter}.
@@ -39,26 +54,66 @@ public final class LimiterMessages {
         record Renew(Bytes holder, long ttlNanos, List<Share> shares) implements LimiterRequest {
             /** See {@code Bucket.renew}. */
             public record Share(Bytes name, long holds, long returned, long wanted, @Nullable RateLimit limit) {}
+
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
         }
 
         /**
          * A query: stored limits and buckets in use whose name starts with {@code prefix}, those after {@code after}.
          */
-        record ListLimits(Bytes prefix, Bytes after) implements LimiterRequest {}
+        record ListLimits(Bytes prefix, Bytes after) implements LimiterRequest {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
+
+        <R> R accept(Visitor<R> visitor);
+
+        /** Has no default methods, so that a new request does not compile until it is handled. */
+        interface Visitor<R> {
+            R on(Take request);
+
+            R on(Peek request);
+
+            R on(Store request);
+
+            R on(Renew request);
+
+            R on(ListLimits request);
+        }
 
         default Bytes encode() {
             ByteWriter out = new ByteWriter(64);
-            if (this instanceof Take take) {
-                out.u8(1).sized(take.name).u64(take.cost).optional(take.limit, RateLimit::encode);
-            } else if (this instanceof Peek peek) {
-                out.u8(2).sized(peek.name).u64(peek.cost).optional(peek.limit, RateLimit::encode);
-            } else if (this instanceof Store store) {
-                out.u8(3).sized(store.pattern).optional(store.limit, RateLimit::encode);
-            } else if (this instanceof Renew renew) {
-                out.u8(4).raw(renew.holder).u64(renew.ttlNanos).list(renew.shares, LimiterRequest::share);
-            } else if (this instanceof ListLimits list) {
-                out.u8(5).sized(list.prefix).sized(list.after);
-            }
+            accept(new Visitor<ByteWriter>() {
+                @Override
+                public ByteWriter on(Take take) {
+                    return out.u8(1).sized(take.name).u64(take.cost).optional(take.limit, RateLimit::encode);
+                }
+
+                @Override
+                public ByteWriter on(Peek peek) {
+                    return out.u8(2).sized(peek.name).u64(peek.cost).optional(peek.limit, RateLimit::encode);
+                }
+
+                @Override
+                public ByteWriter on(Store store) {
+                    return out.u8(3).sized(store.pattern).optional(store.limit, RateLimit::encode);
+                }
+
+                @Override
+                public ByteWriter on(Renew renew) {
+                    return out.u8(4).raw(renew.holder).u64(renew.ttlNanos).list(renew.shares, LimiterRequest::share);
+                }
+
+                @Override
+                public ByteWriter on(ListLimits list) {
+                    return out.u8(5).sized(list.prefix).sized(list.after);
+                }
+            });
             return out.toBytes();
         }
 
@@ -163,6 +218,8 @@ public final class LimiterMessages {
                 out.u8(4).flag(listed.more).list(listed.entries, LimiterReply::entry);
             } else if (this instanceof Refused refused) {
                 out.u8(5).raw(Bytes.utf8(refused.code.name()));
+            } else {
+                throw new IllegalArgumentException("no encoding for " + this);
             }
             return out.toBytes();
         }

@@ -42,6 +42,11 @@ public final class LockMessages {
             public Acquire(Bytes name, LockOwner owner, LockNeed need, long timeToLive, long timeout) {
                 this(name, owner, need, timeToLive, timeout, 0);
             }
+
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
         }
 
         /**
@@ -50,24 +55,66 @@ public final class LockMessages {
          * @param fence of the hold, so that a late release cannot end a later hold; 0: any
          * @param acquisition its number; 0: the last one
          */
-        record Release(Bytes name, LockOwner owner, long fence, long acquisition) implements LockCommand {}
+        record Release(Bytes name, LockOwner owner, long fence, long acquisition) implements LockCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /**
          * Lets the hold last {@code timeToLive} from now; 0: as long as before. {@code fence} as in {@link Release}.
          */
-        record Renew(Bytes name, LockOwner owner, long fence, long timeToLive) implements LockCommand {}
+        record Renew(Bytes name, LockOwner owner, long fence, long timeToLive) implements LockCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /** Leaves the queue. Only the session that waits may do it. */
-        record Cancel(Bytes name, long ticket) implements LockCommand {}
+        record Cancel(Bytes name, long ticket) implements LockCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /**
          * Undoes an acquisition of the sender whose outcome is unknown: it leaves the queue or is given back. Other
          * acquisitions of the same owner remain.
          */
-        record Abandon(Bytes name, LockOwner owner, long acquisition) implements LockCommand {}
+        record Abandon(Bytes name, LockOwner owner, long acquisition) implements LockCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
 
         /** Changes nothing and returns the cluster time. */
-        record Look() implements LockCommand {}
+        record Look() implements LockCommand {
+            @Override
+            public <R> R accept(Visitor<R> visitor) {
+                return visitor.on(this);
+            }
+        }
+
+        <R> R accept(Visitor<R> visitor);
+
+        /** Has no default methods, so that a new command does not compile until it is handled. */
+        interface Visitor<R> {
+            R on(Acquire command);
+
+            R on(Release command);
+
+            R on(Renew command);
+
+            R on(Cancel command);
+
+            R on(Abandon command);
+
+            R on(Look command);
+        }
     }
 
     /** The immediate answer to a command, with the cluster time of its execution. */
@@ -269,21 +316,43 @@ public final class LockMessages {
     /** {@code payload}: bytes after the command that the service ignores. */
     public static Bytes encode(LockCommand command, Bytes payload) {
         ByteWriter out = new ByteWriter(96 + payload.length());
-        if (command instanceof LockCommand.Acquire c) {
-            owner(out.u8(1).sized(c.name()), c.owner());
-            out.u32(c.need().permits()).u32(c.need().of());
-            out.u64(c.timeToLive()).u64(c.timeout()).u64(c.acquisition());
-        } else if (command instanceof LockCommand.Release c) {
-            owner(out.u8(2).sized(c.name()), c.owner()).u64(c.fence()).u64(c.acquisition());
-        } else if (command instanceof LockCommand.Renew c) {
-            owner(out.u8(3).sized(c.name()), c.owner()).u64(c.fence()).u64(c.timeToLive());
-        } else if (command instanceof LockCommand.Cancel c) {
-            out.u8(4).sized(c.name()).u64(c.ticket());
-        } else if (command instanceof LockCommand.Abandon c) {
-            owner(out.u8(6).sized(c.name()), c.owner()).u64(c.acquisition());
-        } else {
-            out.u8(5);
-        }
+        command.accept(new LockCommand.Visitor<ByteWriter>() {
+            @Override
+            public ByteWriter on(LockCommand.Acquire c) {
+                owner(out.u8(1).sized(c.name()), c.owner());
+                out.u32(c.need().permits()).u32(c.need().of());
+                return out.u64(c.timeToLive()).u64(c.timeout()).u64(c.acquisition());
+            }
+
+            @Override
+            public ByteWriter on(LockCommand.Release c) {
+                return owner(out.u8(2).sized(c.name()), c.owner())
+                        .u64(c.fence())
+                        .u64(c.acquisition());
+            }
+
+            @Override
+            public ByteWriter on(LockCommand.Renew c) {
+                return owner(out.u8(3).sized(c.name()), c.owner())
+                        .u64(c.fence())
+                        .u64(c.timeToLive());
+            }
+
+            @Override
+            public ByteWriter on(LockCommand.Cancel c) {
+                return out.u8(4).sized(c.name()).u64(c.ticket());
+            }
+
+            @Override
+            public ByteWriter on(LockCommand.Abandon c) {
+                return owner(out.u8(6).sized(c.name()), c.owner()).u64(c.acquisition());
+            }
+
+            @Override
+            public ByteWriter on(LockCommand.Look c) {
+                return out.u8(5);
+            }
+        });
         return out.raw(payload).toBytes();
     }
 
@@ -357,8 +426,10 @@ public final class LockMessages {
         } else if (reply instanceof LockReply.Deadlock r) {
             out.u8(6).u64(r.clusterNanos());
             out.list(r.cycle(), (step, to) -> owner(to, step.owner()).sized(step.lock()));
+        } else if (reply instanceof LockReply.Seen r) {
+            out.u8(4).u64(r.clusterNanos());
         } else {
-            out.u8(4).u64(reply.clusterNanos());
+            throw new IllegalArgumentException("no encoding for " + reply);
         }
         return out.toBytes();
     }
@@ -388,6 +459,8 @@ public final class LockMessages {
             out.u8(2).u64(e.ticket()).u64(e.clusterNanos()).u8(e.why().ordinal());
         } else if (event instanceof LockEvent.Lost e) {
             out.u8(3).sized(e.name()).sized(e.label()).u64(e.fence()).u64(e.clusterNanos());
+        } else {
+            throw new IllegalArgumentException("no encoding for " + event);
         }
         return out.toBytes();
     }
@@ -419,6 +492,8 @@ public final class LockMessages {
             out.u8(2).sized(q.after());
         } else if (query instanceof LockQuery.Waiting q) {
             out.u8(3).u64(q.fromTicket());
+        } else {
+            throw new IllegalArgumentException("no encoding for " + query);
         }
         return out.toBytes();
     }

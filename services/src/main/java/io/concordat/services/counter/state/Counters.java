@@ -86,38 +86,50 @@ public final class Counters implements StateMachine {
         return !CounterMessages.isList(request);
     }
 
-    private CounterReply execute(CounterCommand command, long now) throws MalformedException {
+    private CounterReply execute(CounterCommand command, long now) {
         Bytes name = command.name();
         Counter found = counter(name, now);
-        if (command instanceof CounterCommand.Add add) {
-            return add(name, found, add.delta(), Long.MIN_VALUE, Long.MAX_VALUE);
-        }
-        if (command instanceof CounterCommand.BoundedAdd add) {
-            return add(name, found, add.delta(), add.least(), add.most());
-        }
-        if (command instanceof CounterCommand.Set set) {
-            return write(name, found, set.value());
-        }
-        if (command instanceof CounterCommand.CompareAndSet cas) {
-            return cas.expected() == found.value
-                    ? write(name, found, cas.value())
-                    : CounterReply.refused(ErrorCode.CAS_MISMATCH, found.value);
-        }
-        if (command instanceof CounterCommand.Delete) {
-            write(name, found, 0);
-            return CounterReply.value(found.value);
-        }
-        if (command instanceof CounterCommand.Expire expire) {
-            if (expire.nanos() < 0) {
-                throw new MalformedException("a counter cannot expire " + -expire.nanos() + " ns ago");
+        return command.accept(new CounterCommand.Visitor<CounterReply>() {
+            @Override
+            public CounterReply on(CounterCommand.Add add) {
+                return add(name, found, add.delta(), Long.MIN_VALUE, Long.MAX_VALUE);
             }
-            if (found.value != 0) {
-                long deadline = expire.nanos() == 0 ? 0 : now + Math.min(expire.nanos(), LONGEST_NANOS);
-                store(name, found, new Counter(found.value, deadline));
+
+            @Override
+            public CounterReply on(CounterCommand.BoundedAdd add) {
+                return add(name, found, add.delta(), add.least(), add.most());
             }
-            return CounterReply.value(found.value);
-        }
-        throw new IllegalStateException("unknown command " + command);
+
+            @Override
+            public CounterReply on(CounterCommand.Set set) {
+                return write(name, found, set.value());
+            }
+
+            @Override
+            public CounterReply on(CounterCommand.CompareAndSet cas) {
+                return cas.expected() == found.value
+                        ? write(name, found, cas.value())
+                        : CounterReply.refused(ErrorCode.CAS_MISMATCH, found.value);
+            }
+
+            @Override
+            public CounterReply on(CounterCommand.Delete delete) {
+                write(name, found, 0);
+                return CounterReply.value(found.value);
+            }
+
+            @Override
+            public CounterReply on(CounterCommand.Expire expire) {
+                if (expire.nanos() < 0) {
+                    return CounterReply.refused(ErrorCode.MALFORMED, 0);
+                }
+                if (found.value != 0) {
+                    long deadline = expire.nanos() == 0 ? 0 : now + Math.min(expire.nanos(), LONGEST_NANOS);
+                    store(name, found, new Counter(found.value, deadline));
+                }
+                return CounterReply.value(found.value);
+            }
+        });
     }
 
     private CounterReply add(Bytes name, Counter found, long delta, long least, long most) {

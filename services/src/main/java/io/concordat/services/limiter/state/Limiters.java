@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,34 +114,51 @@ public final class Limiters implements StateMachine {
 
     /** {@code command}: null for a query, which must not write. */
     private LimiterReply answer(Bytes bytes, long now, @Nullable Command command) {
+        LimiterRequest request;
         try {
-            LimiterRequest request = LimiterRequest.decode(bytes, nameBytes);
-            if (request instanceof Peek peek) {
-                return decide(peek.name(), peek.cost(), peek.limit(), now, false);
-            }
-            if (request instanceof ListLimits list) {
-                return list(list, now);
-            }
-            if (command == null) {
-                return new LimiterReply.Refused(ErrorCode.MALFORMED);
-            }
-            if (setsLimit(request) && !setters.isEmpty() && !setters.contains(command.clientKey())) {
-                return new LimiterReply.Refused(ErrorCode.WRONG_IDENTITY);
-            }
-            if (request instanceof Take take) {
-                return decide(take.name(), take.cost(), take.limit(), now, true);
-            }
-            return request instanceof Renew renew ? renew(renew, now) : store((Store) request);
+            request = LimiterRequest.decode(bytes, nameBytes);
         } catch (MalformedException e) {
             return new LimiterReply.Refused(ErrorCode.MALFORMED);
         }
+        return request.accept(new LimiterRequest.Visitor<LimiterReply>() {
+            @Override
+            public LimiterReply on(Peek peek) {
+                return decide(peek.name(), peek.cost(), peek.limit(), now, false);
+            }
+
+            @Override
+            public LimiterReply on(ListLimits list) {
+                return list(list, now);
+            }
+
+            @Override
+            public LimiterReply on(Take take) {
+                boolean setsLimit = take.limit() != null;
+                return ifPermitted(command, setsLimit, () -> decide(take.name(), take.cost(), take.limit(), now, true));
+            }
+
+            @Override
+            public LimiterReply on(Renew renew) {
+                boolean setsLimit = renew.shares().stream().anyMatch(share -> share.limit() != null);
+                return ifPermitted(command, setsLimit, () -> renew(renew, now));
+            }
+
+            @Override
+            public LimiterReply on(Store store) {
+                return ifPermitted(command, true, () -> store(store));
+            }
+        });
     }
 
-    /** Whether it stores or removes a limit, or brings its own. */
-    private static boolean setsLimit(LimiterRequest request) {
-        return request instanceof Store
-                || request instanceof Take take && take.limit() != null
-                || request instanceof Renew renew && renew.shares().stream().anyMatch(share -> share.limit() != null);
+    /** {@code setsLimit}: the request stores or removes a limit, or brings its own. */
+    private LimiterReply ifPermitted(@Nullable Command command, boolean setsLimit, Supplier<LimiterReply> write) {
+        if (command == null) {
+            return new LimiterReply.Refused(ErrorCode.MALFORMED);
+        }
+        if (setsLimit && !setters.isEmpty() && !setters.contains(command.clientKey())) {
+            return new LimiterReply.Refused(ErrorCode.WRONG_IDENTITY);
+        }
+        return write.get();
     }
 
     private LimiterReply decide(Bytes name, long cost, @Nullable RateLimit given, long now, boolean take) {

@@ -37,23 +37,39 @@ final class LockScheduler {
     }
 
     LockReply execute(LockCommand command, Command context) {
-        if (command instanceof LockCommand.Acquire acquire) {
-            LockOwner owner = ownerOf(acquire.owner(), context);
-            return owner == null ? refused(context, ErrorCode.SESSION_UNKNOWN) : acquire(acquire, owner, context);
-        }
-        if (command instanceof LockCommand.Release release) {
-            return release(release, context);
-        }
-        if (command instanceof LockCommand.Renew renew) {
-            return renew(renew, context);
-        }
-        if (command instanceof LockCommand.Cancel cancel) {
-            return cancel(cancel, context);
-        }
-        if (command instanceof LockCommand.Abandon abandon) {
-            abandon(abandon, context);
-        }
-        return new LockReply.Seen(context.clusterNanos());
+        return command.accept(new LockCommand.Visitor<LockReply>() {
+            @Override
+            public LockReply on(LockCommand.Acquire acquire) {
+                LockOwner owner = ownerOf(acquire.owner(), context);
+                return owner == null ? refused(context, ErrorCode.SESSION_UNKNOWN) : acquire(acquire, owner, context);
+            }
+
+            @Override
+            public LockReply on(LockCommand.Release release) {
+                return release(release, context);
+            }
+
+            @Override
+            public LockReply on(LockCommand.Renew renew) {
+                return renew(renew, context);
+            }
+
+            @Override
+            public LockReply on(LockCommand.Cancel cancel) {
+                return cancel(cancel, context);
+            }
+
+            @Override
+            public LockReply on(LockCommand.Abandon abandon) {
+                abandon(abandon, context);
+                return new LockReply.Seen(context.clusterNanos());
+            }
+
+            @Override
+            public LockReply on(LockCommand.Look look) {
+                return new LockReply.Seen(context.clusterNanos());
+            }
+        });
     }
 
     /** The owner of a command; null if its sender may not act for that session. */
