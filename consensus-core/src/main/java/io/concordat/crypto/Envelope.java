@@ -125,7 +125,8 @@ public final class Envelope {
     public Message decode(Message.Codec codec, Limits limits) throws MalformedException, BadSignatureException {
         GroupContext context =
                 new GroupContext(Protobuf.bytes(header.getCluster()), header.getGroup(), header.getEpoch());
-        return codec.decode(context, header.getKind(), header.getTerm(), header.getIndex(), body(), payload, limits);
+        return codec.decode(new Message.Codec.Input(
+                context, header.getKind(), header.getTerm(), header.getIndex(), body(), payload, limits));
     }
 
     private static Bytes signedBytes(Bytes header) {

@@ -35,8 +35,10 @@ public interface Message {
      * payload. Called on any thread; must be stateless. The input may be hostile.
      */
     interface Codec {
-        Message decode(GroupContext context, int kind, long term, long index, Bytes body, Bytes payload, Limits limits)
-                throws MalformedException, BadSignatureException;
+        Message decode(Input input) throws MalformedException, BadSignatureException;
+
+        /** One message as it arrived, and the limits of its receiver. */
+        record Input(GroupContext context, int kind, long term, long index, Bytes body, Bytes payload, Limits limits) {}
     }
 
     /**

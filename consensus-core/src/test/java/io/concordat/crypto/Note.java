@@ -7,11 +7,11 @@ import io.concordat.transport.Transport.Lane;
 
 /** The smallest protocol message: even kinds are signed. */
 record Note(int kind, long term, long index, Bytes body) implements Message {
-    static final Message.Codec CODEC = (context, kind, term, index, body, payload, limits) -> {
-        if (body.length() > 100) {
+    static final Message.Codec CODEC = input -> {
+        if (input.body().length() > 100) {
             throw new MalformedException("a note has at most 100 bytes");
         }
-        return new Note(kind, term, index, body);
+        return new Note(input.kind(), input.term(), input.index(), input.body());
     };
 
     @Override

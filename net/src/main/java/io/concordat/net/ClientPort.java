@@ -121,7 +121,7 @@ final class ClientPort implements PortRole {
         of.connections++;
         keys.put(key, of);
         ctx.pipeline().get(FrameDecoder.class).account(of.receiving.part());
-        ClientChannel client = new ClientChannel(this, ctx.channel(), key, admin, endpoint, of.outbound.part());
+        ClientChannel client = new ClientChannel(this, ctx.channel(), key, admin, of.outbound.part());
         clients.add(client);
         return client;
     }
@@ -152,7 +152,8 @@ final class ClientPort implements PortRole {
         private volatile boolean closing;
         private boolean reported;
 
-        ClientChannel(ClientPort port, Channel channel, Bytes key, boolean admin, Endpoint endpoint, Budget part) {
+        ClientChannel(ClientPort port, Channel channel, Bytes key, boolean admin, Budget part) {
+            Endpoint endpoint = port.endpoint;
             this.port = port;
             this.channel = channel;
             this.key = key;

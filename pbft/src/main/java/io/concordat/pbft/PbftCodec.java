@@ -46,30 +46,26 @@ import org.jspecify.annotations.Nullable;
 record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
     private static final int MOST_BODY = 64 << 10;
 
-    /** One message as it arrived. */
-    private record Input(GroupContext context, long term, long index, ByteReader body, Bytes payload, Limits limits) {}
-
     @Override
-    public PbftMessage decode(
-            GroupContext context, int kind, long term, long index, Bytes body, Bytes payload, Limits limits)
-            throws MalformedException, BadSignatureException {
+    public PbftMessage decode(Input from) throws MalformedException, BadSignatureException {
         // A signature of one epoch is not valid in another.
-        require(checks == null || checks.attestation().context().equals(context), "this group and its epoch");
-        require(term >= 0 && term <= Statement.MOST, "a view in 0..2^62");
-        require(index >= 0 && index <= Statement.MOST, "an index in 0..2^62");
-        require(body.length() <= MOST_BODY, "a body of at most " + MOST_BODY + " bytes");
-        ByteReader in = new ByteReader(body);
-        PbftMessage message = decode(PbftMessage.Type.of(kind), new Input(context, term, index, in, payload, limits));
+        require(checks == null || checks.attestation().context().equals(from.context()), "this group and its epoch");
+        require(from.term() >= 0 && from.term() <= Statement.MOST, "a view in 0..2^62");
+        require(from.index() >= 0 && from.index() <= Statement.MOST, "an index in 0..2^62");
+        require(from.body().length() <= MOST_BODY, "a body of at most " + MOST_BODY + " bytes");
+        ByteReader in = new ByteReader(from.body());
+        PbftMessage message = decode(from, in);
         in.end();
-        require(message.term() == term && message.index() == index, "an envelope that names what it holds");
-        require(payload.isEmpty() || !message.payload().isEmpty(), "no payload with kind " + kind);
+        require(
+                message.term() == from.term() && message.index() == from.index(),
+                "an envelope that names what it holds");
+        require(from.payload().isEmpty() || !message.payload().isEmpty(), "no payload with kind " + from.kind());
         return message;
     }
 
-    private PbftMessage decode(PbftMessage.Type type, Input from) throws MalformedException, BadSignatureException {
-        ByteReader in = from.body();
-        return switch (type) {
-            case PRE_PREPARE -> prePrepare(from);
+    private PbftMessage decode(Input from, ByteReader in) throws MalformedException, BadSignatureException {
+        return switch (PbftMessage.Type.of(from.kind())) {
+            case PRE_PREPARE -> prePrepare(from, in);
             case VOTE -> {
                 Statement vote = Statement.decode(in);
                 require(vote.phase() == Phase.PREPARE || vote.phase() == Phase.COMMIT, "PREPARE or COMMIT");
@@ -99,7 +95,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
                 });
                 yield view;
             }
-            case BEAT -> beat(from);
+            case BEAT -> beat(from, in);
             case FETCH -> new Fetch(from.index(), new Hash(in.raw(Hash.LENGTH)));
             case BODY -> {
                 Batch batch = batch(from);
@@ -107,7 +103,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
                 verify(c -> c.check(batch));
                 yield new Body(batch, batch.digest(from.context()));
             }
-            case DECIDED -> decided(from);
+            case DECIDED -> decided(from, in);
             case STABLE -> new Stable(certificate(in));
             case FORWARD -> {
                 Bundle bundle = Bundle.decode(from.payload(), from.limits());
@@ -117,13 +113,13 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
                 yield new Forward(bundle);
             }
             case STATE_REQUEST -> new StateRequest(in.u64());
-            case STATE_REPLY -> stateReply(from);
+            case STATE_REPLY -> stateReply(from, in);
             case OFFER -> new Offer(certificate(in), SnapshotId.decode(in));
         };
     }
 
-    private PbftMessage prePrepare(Input from) throws MalformedException, BadSignatureException {
-        Statement statement = Statement.decode(from.body());
+    private PbftMessage prePrepare(Input from, ByteReader in) throws MalformedException, BadSignatureException {
+        Statement statement = Statement.decode(in);
         require(statement.phase() == Phase.PRE_PREPARE, "PRE_PREPARE, not " + statement.phase());
         verify(c -> c.check(statement));
         Batch batch = batch(from);
@@ -135,10 +131,10 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         return new PrePrepare(statement, batch);
     }
 
-    private static PbftMessage beat(Input from) throws MalformedException {
-        long stable = from.body().u64();
-        long time = from.body().u64();
-        int flags = from.body().u8();
+    private static PbftMessage beat(Input from, ByteReader in) throws MalformedException {
+        long stable = in.u64();
+        long time = in.u64();
+        int flags = in.u8();
         require(stable >= 0 && stable <= Statement.MOST && time >= 0 && flags < 16, "a beat");
         return new Beat(
                 from.term(),
@@ -151,9 +147,9 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
                 time);
     }
 
-    private PbftMessage decided(Input from) throws MalformedException, BadSignatureException {
-        boolean more = from.body().flag();
-        CommitCertificate certificate = CommitCertificate.decode(from.body());
+    private PbftMessage decided(Input from, ByteReader in) throws MalformedException, BadSignatureException {
+        boolean more = in.flag();
+        CommitCertificate certificate = CommitCertificate.decode(in);
         Batch batch = batch(from);
         require(
                 certificate.index() == batch.index() && certificate.digest().equals(batch.digest(from.context())),
@@ -166,8 +162,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         return new Decided(certificate, batch, more);
     }
 
-    private PbftMessage stateReply(Input from) throws MalformedException, BadSignatureException {
-        ByteReader in = from.body();
+    private PbftMessage stateReply(Input from, ByteReader in) throws MalformedException, BadSignatureException {
         long nonce = in.u64();
         CheckpointCertificate stable = in.flag() ? certificate(in) : null;
         List<Statement> changes = in.list(Statement.LENGTH, Statement::decode);

@@ -36,6 +36,7 @@ import io.concordat.pbft.PbftMessage.StateReply;
 import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.protocol.Message;
 import io.concordat.protocol.ProtocolFactory.Attestation;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.Collections;
@@ -303,7 +304,8 @@ class PbftCodecTest {
     private static PbftMessage decode(
             PbftCodec codec, GroupContext context, PbftMessage like, Bytes body, Bytes payload)
             throws MalformedException, BadSignatureException {
-        return codec.decode(context, like.kind(), like.term(), like.index(), body, payload, Limits.DEFAULTS);
+        return codec.decode(new Message.Codec.Input(
+                context, like.kind(), like.term(), like.index(), body, payload, Limits.DEFAULTS));
     }
 
     private static Bytes payload(PbftMessage message) {

@@ -13,6 +13,7 @@ import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.Message;
 import io.concordat.protocol.ProtocolFactory.Attestation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -119,14 +120,14 @@ final class TestGroup {
     }
 
     private PbftMessage received(PbftMessage message) throws MalformedException, BadSignatureException {
-        return codec.decode(
+        return codec.decode(new Message.Codec.Input(
                 TestSignatures.CONTEXT,
                 message.kind(),
                 message.term(),
                 message.index(),
                 message.body(),
                 Bytes.concat(message.payload().toArray(Bytes[]::new)),
-                Limits.DEFAULTS);
+                Limits.DEFAULTS));
     }
 
     static PbftCodec codec() {

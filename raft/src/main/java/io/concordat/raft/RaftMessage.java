@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.concordat.batch.Batch;
-import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.ByteReader;
@@ -13,7 +12,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
-import io.concordat.config.Limits;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.SnapshotMark;
@@ -336,44 +334,45 @@ public sealed interface RaftMessage extends Message {
                         PreVote.class,
                         PreVoteBody.parser(),
                         m -> PreVoteBody.newBuilder().setRound(m.round()).setLastTerm(m.lastTerm()),
-                        (h, b) -> new PreVote(h.term(), b.getRound(), h.entryTerm(b.getLastTerm()), h.index())),
+                        (in, b) -> new PreVote(in.term(), b.getRound(), entryTerm(in, b.getLastTerm()), in.index())),
                 new Kind<>(
                         PreVoteReply.class,
                         PreVoteReplyBody.parser(),
                         m -> PreVoteReplyBody.newBuilder().setRound(m.round()).setGranted(m.granted()),
-                        (h, b) -> new PreVoteReply(h.term(), b.getRound(), b.getGranted())),
+                        (in, b) -> new PreVoteReply(in.term(), b.getRound(), b.getGranted())),
                 new Kind<>(
                         RequestVote.class,
                         RequestVoteBody.parser(),
                         m -> RequestVoteBody.newBuilder()
                                 .setLastTerm(m.lastTerm())
                                 .setTransfer(m.transfer()),
-                        (h, b) -> new RequestVote(h.term(), h.entryTerm(b.getLastTerm()), h.index(), b.getTransfer())),
+                        (in, b) -> new RequestVote(
+                                in.term(), entryTerm(in, b.getLastTerm()), in.index(), b.getTransfer())),
                 new Kind<>(
                         VoteReply.class,
                         VoteReplyBody.parser(),
                         m -> VoteReplyBody.newBuilder()
                                 .setCandidate(m.candidate())
                                 .setGranted(m.granted()),
-                        (h, b) -> new VoteReply(h.term(), b.getCandidate(), b.getGranted())),
+                        (in, b) -> new VoteReply(in.term(), b.getCandidate(), b.getGranted())),
                 new Kind<>(AppendEntries.class, AppendEntriesBody.parser(), RaftCodec::body, RaftCodec::appendEntries),
                 new Kind<>(AppendReply.class, AppendReplyBody.parser(), RaftCodec::body, RaftCodec::appendReply),
                 new Kind<>(
                         Heartbeat.class,
                         HeartbeatBody.parser(),
                         m -> HeartbeatBody.newBuilder().setRound(m.round()).setAcknowledged(m.acknowledged()),
-                        (h, b) -> new Heartbeat(
-                                h.term(), h.index(), positive(b.getRound()), positive(b.getAcknowledged()))),
+                        (in, b) -> new Heartbeat(
+                                in.term(), in.index(), positive(b.getRound()), positive(b.getAcknowledged()))),
                 new Kind<>(
                         HeartbeatReply.class,
                         HeartbeatReplyBody.parser(),
                         m -> HeartbeatReplyBody.newBuilder().setRound(m.round()).setFull(m.full()),
-                        (h, b) -> new HeartbeatReply(h.term(), positive(b.getRound()), b.getFull())),
+                        (in, b) -> new HeartbeatReply(in.term(), positive(b.getRound()), b.getFull())),
                 new Kind<>(
                         StateRequest.class,
                         StateRequestBody.parser(),
                         m -> StateRequestBody.newBuilder().setNonce(m.nonce()),
-                        (h, b) -> new StateRequest(h.term(), b.getNonce())),
+                        (in, b) -> new StateRequest(in.term(), b.getNonce())),
                 new Kind<>(
                         StateReply.class,
                         StateReplyBody.parser(),
@@ -381,7 +380,7 @@ public sealed interface RaftMessage extends Message {
                                 .setNonce(m.nonce())
                                 .setLeads(m.leads())
                                 .setStateLost(m.stateLost()),
-                        (h, b) -> new StateReply(h.term(), h.index(), b.getNonce(), b.getLeads(), b.getStateLost())),
+                        (in, b) -> new StateReply(in.term(), in.index(), b.getNonce(), b.getLeads(), b.getStateLost())),
                 new Kind<>(
                         InstallSnapshot.class,
                         InstallSnapshotBody.parser(),
@@ -391,20 +390,20 @@ public sealed interface RaftMessage extends Message {
                         TimeoutNow.class,
                         TimeoutNowBody.parser(),
                         m -> TimeoutNowBody.newBuilder().setLastTerm(m.lastTerm()),
-                        (h, b) -> new TimeoutNow(h.term(), h.entryTerm(b.getLastTerm()), h.index())),
+                        (in, b) -> new TimeoutNow(in.term(), entryTerm(in, b.getLastTerm()), in.index())),
                 new Kind<>(
                         ReadIndex.class,
                         ReadIndexBody.parser(),
                         m -> ReadIndexBody.newBuilder().setNonce(m.nonce()),
-                        (h, b) -> new ReadIndex(h.term(), b.getNonce())),
+                        (in, b) -> new ReadIndex(in.term(), b.getNonce())),
                 new Kind<>(
                         ReadIndexReply.class,
                         ReadIndexReplyBody.parser(),
                         m -> ReadIndexReplyBody.newBuilder().setNonce(m.nonce()).setGranted(m.granted()),
-                        (h, b) -> new ReadIndexReply(h.term(), h.index(), b.getNonce(), b.getGranted())));
+                        (in, b) -> new ReadIndexReply(in.term(), in.index(), b.getNonce(), b.getGranted())));
 
         private interface Decoder<B> {
-            RaftMessage decode(Header header, B body) throws MalformedException;
+            RaftMessage decode(Input input, B body) throws MalformedException;
         }
 
         private record Kind<M extends RaftMessage, B extends MessageLite>(
@@ -413,15 +412,8 @@ public sealed interface RaftMessage extends Message {
                 return Protobuf.encode(encoder.apply(type.cast(message)));
             }
 
-            RaftMessage decode(Header header, Bytes body) throws MalformedException {
-                return decoder.decode(header, Protobuf.decode(parser, body));
-            }
-        }
-
-        /** What arrives with the body of a message. */
-        private record Header(GroupContext context, long term, long index, Bytes payload, Limits limits) {
-            long entryTerm(long value) throws MalformedException {
-                return RaftCodec.term(value, term);
+            RaftMessage decode(Input input) throws MalformedException {
+                return decoder.decode(input, Protobuf.decode(parser, input.body()));
             }
         }
 
@@ -434,17 +426,18 @@ public sealed interface RaftMessage extends Message {
         }
 
         @Override
-        public RaftMessage decode(
-                GroupContext context, int kind, long term, long index, Bytes body, Bytes payload, Limits limits)
-                throws MalformedException {
-            require(kind >= 1 && kind <= KINDS.size(), "a kind of Raft message, not ", kind);
-            require(term >= 0 && term <= MAX_TERM, "a term in 0..2^62, not ", term);
-            require(index >= 0 && index < MAX_TERM, "an index in 0..2^62, not ", index);
-            require(body.length() <= MAX_BODY_BYTES, "a short body, not one of bytes: ", body.length());
-            Kind<?, ?> found = KINDS.get(kind - 1);
+        public RaftMessage decode(Input input) throws MalformedException {
+            require(input.kind() >= 1 && input.kind() <= KINDS.size(), "a kind of Raft message, not ", input.kind());
+            require(input.term() >= 0 && input.term() <= MAX_TERM, "a term in 0..2^62, not ", input.term());
+            require(input.index() >= 0 && input.index() < MAX_TERM, "an index in 0..2^62, not ", input.index());
+            require(
+                    input.body().length() <= MAX_BODY_BYTES,
+                    "a short body, not one of bytes: ",
+                    input.body().length());
+            Kind<?, ?> found = KINDS.get(input.kind() - 1);
             boolean hasPayload = found.type() == AppendEntries.class || found.type() == InstallSnapshot.class;
-            require(hasPayload || payload.isEmpty(), "no payload with kind ", kind);
-            return found.decode(new Header(context, term, index, payload, limits), body);
+            require(hasPayload || input.payload().isEmpty(), "no payload with kind ", input.kind());
+            return found.decode(input);
         }
 
         private static MessageLite.Builder body(AppendEntries m) {
@@ -457,28 +450,28 @@ public sealed interface RaftMessage extends Message {
                     .setAcknowledged(m.acknowledged());
         }
 
-        private static AppendEntries appendEntries(Header header, AppendEntriesBody body) throws MalformedException {
-            long at = header.index();
-            long lastTerm = header.entryTerm(body.getPrevTerm());
+        private static AppendEntries appendEntries(Input input, AppendEntriesBody body) throws MalformedException {
+            long at = input.index();
+            long lastTerm = entryTerm(input, body.getPrevTerm());
             Hash last = hash(body.getPrevHash());
             Position previous = new Position(at, lastTerm, last);
             List<LogEntry> entries = new ArrayList<>();
-            ByteReader in = new ByteReader(header.payload());
+            ByteReader in = new ByteReader(input.payload());
             while (in.remaining() > 0) {
                 long term = in.u64();
-                require(term >= lastTerm && term <= header.term(), "terms that never decrease, not ", term);
+                require(term >= lastTerm && term <= input.term(), "terms that never decrease, not ", term);
                 // Room for a configuration or a batch of full bundles with their headers.
-                Batch batch = Batch.decode(in.sized(Math.max(in.remaining() - 4, 0)), header.limits());
+                Batch batch = Batch.decode(in.sized(Math.max(in.remaining() - 4, 0)), input.limits());
                 require(batch.index() == at + 1, "the entry after ", at);
                 require(batch.intact(), "payload that matches its digest in entry ", batch.index());
-                last = LogChain.link(last, term, batch.digest(header.context()));
+                last = LogChain.link(last, term, batch.digest(input.context()));
                 entries.add(new LogEntry(term, last, batch));
                 lastTerm = term;
                 at++;
             }
             require(last.equals(hash(body.getLastHash())), "entries that end in the announced chain hash, after ", at);
             return new AppendEntries(
-                    header.term(),
+                    input.term(),
                     previous,
                     List.copyOf(entries),
                     positive(body.getCommit()),
@@ -498,15 +491,15 @@ public sealed interface RaftMessage extends Message {
                     .setHash(wire(m.at().hash()));
         }
 
-        private static AppendReply appendReply(Header header, AppendReplyBody body) throws MalformedException {
+        private static AppendReply appendReply(Input input, AppendReplyBody body) throws MalformedException {
             long session = positive(body.getSession());
             if (!body.getAccepted()) {
-                Position at = new Position(header.index(), term(body.getHintTerm(), MAX_TERM), Hash.ZERO);
-                return new AppendReply(header.term(), Verdict.REFUSED, at, positive(body.getHintIndex()), session);
+                Position at = new Position(input.index(), term(body.getHintTerm(), MAX_TERM), Hash.ZERO);
+                return new AppendReply(input.term(), Verdict.REFUSED, at, positive(body.getHintIndex()), session);
             }
-            Position at = new Position(header.index(), header.entryTerm(body.getEntryTerm()), hash(body.getHash()));
+            Position at = new Position(input.index(), entryTerm(input, body.getEntryTerm()), hash(body.getHash()));
             Verdict verdict = body.getRecovering() ? Verdict.RECOVERING : Verdict.ACCEPTED;
-            return new AppendReply(header.term(), verdict, at, 0, session);
+            return new AppendReply(input.term(), verdict, at, 0, session);
         }
 
         private static MessageLite.Builder body(InstallSnapshot m) {
@@ -516,19 +509,23 @@ public sealed interface RaftMessage extends Message {
                     .setAcknowledged(m.acknowledged());
         }
 
-        private static InstallSnapshot installSnapshot(Header header, InstallSnapshotBody body)
+        private static InstallSnapshot installSnapshot(Input input, InstallSnapshotBody body)
                 throws MalformedException {
-            long index = header.index();
+            long index = input.index();
             require(
-                    Hash.of(header.payload()).equals(hash(body.getMarkHash())),
+                    Hash.of(input.payload()).equals(hash(body.getMarkHash())),
                     "a mark with the announced hash at ",
                     index);
-            SnapshotMark mark = ByteReader.all(header.payload(), SnapshotMark::decode);
+            SnapshotMark mark = ByteReader.all(input.payload(), SnapshotMark::decode);
             require(mark.index() == index, "a snapshot at the message's index, not ", mark.index());
-            header.entryTerm(mark.id().term());
+            entryTerm(input, mark.id().term());
             positive(mark.clusterNanos());
             return new InstallSnapshot(
-                    header.term(), mark, positive(body.getSession()), positive(body.getAcknowledged()));
+                    input.term(), mark, positive(body.getSession()), positive(body.getAcknowledged()));
+        }
+
+        private static long entryTerm(Input input, long value) throws MalformedException {
+            return term(value, input.term());
         }
 
         private static long term(long value, long max) throws MalformedException {

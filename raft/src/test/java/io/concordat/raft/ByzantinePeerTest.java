@@ -9,6 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.Message;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.raft.RaftMessage.AppendEntries;
 import io.concordat.raft.RaftMessage.AppendReply;
@@ -188,14 +189,14 @@ class ByzantinePeerTest {
             }
             try {
                 return new RaftCodec()
-                        .decode(
+                        .decode(new Message.Codec.Input(
                                 Fixtures.CONTEXT,
                                 message.kind(),
                                 message.term(),
                                 message.index(),
                                 message.body(),
                                 payload.toBytes(),
-                                Fixtures.SMALL);
+                                Fixtures.SMALL));
             } catch (MalformedException e) {
                 return null;
             }

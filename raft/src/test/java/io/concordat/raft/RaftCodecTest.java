@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
+import io.concordat.protocol.Message;
 import io.concordat.raft.RaftMessage.AppendEntries;
 import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.Heartbeat;
@@ -48,7 +49,8 @@ class RaftCodecTest {
 
     private static RaftMessage decode(int kind, long term, long index, Bytes body, Bytes payload)
             throws MalformedException {
-        return new RaftCodec().decode(Fixtures.CONTEXT, kind, term, index, body, payload, Limits.DEFAULTS);
+        return new RaftCodec()
+                .decode(new Message.Codec.Input(Fixtures.CONTEXT, kind, term, index, body, payload, Limits.DEFAULTS));
     }
 
     private static Bytes payload(RaftMessage m) {

@@ -83,7 +83,8 @@ final class TestCluster {
         Bytes payload = Bytes.concat(m.payload().toArray(Bytes[]::new));
         try {
             return new RaftCodec()
-                    .decode(Fixtures.CONTEXT, m.kind(), m.term(), m.index(), m.body(), payload, Limits.DEFAULTS);
+                    .decode(new Message.Codec.Input(
+                            Fixtures.CONTEXT, m.kind(), m.term(), m.index(), m.body(), payload, Limits.DEFAULTS));
         } catch (MalformedException e) {
             throw new AssertionError("an honest message: " + m, e);
         }

@@ -1,12 +1,10 @@
 package io.concordat.engine.internal.snapshot;
 
-import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.protocol.Message;
@@ -142,18 +140,20 @@ public sealed interface SnapshotMessage extends Message {
         }
 
         @Override
-        public Message decode(
-                GroupContext context, int kind, long term, long index, Bytes body, Bytes payload, Limits limits)
-                throws MalformedException, BadSignatureException {
+        public Message decode(Input input) throws MalformedException, BadSignatureException {
+            int kind = input.kind();
             if (kind < TAKEN) {
-                return others.decode(context, kind, term, index, body, payload, limits);
+                return others.decode(input);
             }
-            ByteReader in = new ByteReader(body);
+            ByteReader in = new ByteReader(input.body());
             Hash manifest = new Hash(in.raw(Hash.LENGTH));
             int number = in.u32();
             in.end();
-            if (term != 0 || index < 1 || number < -1 || number >= Manifest.MOST_CHUNKS) {
-                throw new MalformedException("chunk " + number + " of a snapshot at " + index + " in term " + term);
+            long index = input.index();
+            Bytes payload = input.payload();
+            if (input.term() != 0 || index < 1 || number < -1 || number >= Manifest.MOST_CHUNKS) {
+                throw new MalformedException(
+                        "chunk " + number + " of a snapshot at " + index + " in term " + input.term());
             }
             int most = kind != PIECE ? 0 : number < 0 ? Manifest.MOST_BYTES : Chunk.MOST;
             if (payload.length() > most || (kind == PIECE && payload.isEmpty())) {

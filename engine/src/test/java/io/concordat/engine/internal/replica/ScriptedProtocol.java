@@ -162,8 +162,7 @@ final class ScriptedProtocol implements Protocol {
 
         @Override
         public Message.Codec codec() {
-            return (context, kind, term, index, body, payload, limits) ->
-                    new Note(kind, body.toUtf8(), Lane.CONTROL, kind == 2);
+            return input -> new Note(input.kind(), input.body().toUtf8(), Lane.CONTROL, input.kind() == 2);
         }
 
         @Override

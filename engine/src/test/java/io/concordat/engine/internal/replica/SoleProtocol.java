@@ -70,7 +70,7 @@ final class SoleProtocol implements Protocol {
 
         @Override
         public Message.Codec codec() {
-            return (context, kind, term, index, body, payload, limits) -> {
+            return input -> {
                 throw new io.concordat.bytes.MalformedException("it says nothing");
             };
         }

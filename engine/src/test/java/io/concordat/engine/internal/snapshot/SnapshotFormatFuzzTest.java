@@ -23,7 +23,7 @@ class SnapshotFormatFuzzTest {
     private static final GroupContext CONTEXT = new GroupContext(Bytes.wrap(new byte[16]), 0, 1);
 
     private final SeededRandom random = new SeededRandom(42);
-    private final SnapshotCodec codec = new SnapshotCodec((c, kind, term, index, body, payload, limits) -> {
+    private final SnapshotCodec codec = new SnapshotCodec(input -> {
         throw new MalformedException("not ours");
     });
 
@@ -76,25 +76,27 @@ class SnapshotFormatFuzzTest {
                 new SnapshotMessage.Absent(5, hash, 3),
                 new SnapshotMessage.Piece(5, hash, 3, Bytes.utf8("content")))) {
             Bytes payload = Bytes.concat(message.payload().toArray(Bytes[]::new));
-            Message back = codec.decode(CONTEXT, message.kind(), 0, 5, message.body(), payload, Limits.DEFAULTS);
+            Message back = codec.decode(
+                    new Message.Codec.Input(CONTEXT, message.kind(), 0, 5, message.body(), payload, Limits.DEFAULTS));
             assertThat(back).isEqualTo(message);
             survives(
                     message.body(),
-                    body -> codec.decode(CONTEXT, message.kind(), 0, 5, body, payload, Limits.DEFAULTS));
+                    body -> codec.decode(
+                            new Message.Codec.Input(CONTEXT, message.kind(), 0, 5, body, payload, Limits.DEFAULTS)));
         }
     }
 
     @Test
     void aPieceLargerThanAChunkIsRefused() {
         SnapshotMessage piece = new SnapshotMessage.Piece(5, Hash.ZERO, 3, Bytes.wrap(new byte[Chunk.MOST + 1]));
-        assertThatThrownBy(() -> codec.decode(
+        assertThatThrownBy(() -> codec.decode(new Message.Codec.Input(
                         CONTEXT,
                         piece.kind(),
                         0,
                         5,
                         piece.body(),
                         piece.payload().get(0),
-                        Limits.DEFAULTS))
+                        Limits.DEFAULTS)))
                 .isInstanceOf(MalformedException.class);
     }
 }

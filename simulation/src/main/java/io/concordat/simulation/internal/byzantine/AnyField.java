@@ -237,10 +237,10 @@ final class AnyField extends Behaviour {
         /** Null for messages of the protocol, which are changed before they are encoded. */
         private static @Nullable Message snapshotMessage(EnvelopeHeader header, Frame frame) {
             try {
-                return new SnapshotCodec((context, kind, term, index, body, payload, limits) -> {
+                return new SnapshotCodec(input -> {
                             throw new MalformedException("a message of the protocol");
                         })
-                        .decode(
+                        .decode(new Message.Codec.Input(
                                 new GroupContext(
                                         Bytes.wrap(header.getCluster().toByteArray()),
                                         header.getGroup(),
@@ -250,7 +250,7 @@ final class AnyField extends Behaviour {
                                 header.getIndex(),
                                 Bytes.wrap(header.getBody().toByteArray()),
                                 frame.joinedPayload(),
-                                Limits.DEFAULTS);
+                                Limits.DEFAULTS));
             } catch (MalformedException | BadSignatureException e) {
                 return null;
             }
