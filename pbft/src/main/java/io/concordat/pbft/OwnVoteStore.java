@@ -17,8 +17,6 @@ import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.pbft.StateTransfer.PbftCompaction;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.RecordKey;
@@ -28,7 +26,6 @@ import io.concordat.protocol.Message;
 import io.concordat.protocol.PromiseRules;
 import io.concordat.protocol.PromiseRules.DurableImage;
 import io.concordat.protocol.ProtocolStart;
-import io.concordat.runtime.Invariant;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
@@ -210,6 +207,39 @@ final class OwnVoteStore {
         }
     }
 
+    /** Whether the view of this replica had begun before the restart. */
+    static boolean viewHadBegun(ProtocolStart start) {
+        return holds(start, NEW_VIEW);
+    }
+
+    /**
+     * Whether the VIEW-CHANGE or NEW-VIEW is there by which this replica came to its view. The number of the view
+     * is also stored beside the log. If only the message is missing, the log has lost its last write.
+     */
+    static boolean explainsView(ProtocolStart start) {
+        return holds(start, VIEW_CHANGE) || holds(start, NEW_VIEW);
+    }
+
+    private static boolean holds(ProtocolStart start, long place) {
+        long view = start.hardState().term();
+        return view == 0 || start.ownMessages().stream().anyMatch(r -> r.key().index() == place && r.term() == view);
+    }
+
+    /** The stable checkpoint before the restart; 0 if its record is missing or unreadable. */
+    static long stable(List<RecordOp.Put> records) {
+        for (RecordOp.Put record : records) {
+            if (record.key().index() == STABLE) {
+                try {
+                    return ByteReader.all(record.payload(), CheckpointCertificate::decode)
+                            .index();
+                } catch (MalformedException e) {
+                    return 0;
+                }
+            }
+        }
+        return 0;
+    }
+
     /**
      * What must be durable before a message is sent. The simulator checks it with every message.
      *
@@ -346,159 +376,6 @@ final class OwnVoteStore {
             } catch (MalformedException e) {
                 return "its proof cannot be read: " + e.getMessage();
             }
-        }
-    }
-
-    /** Restores a replica from its records after a restart. */
-    static final class Restoration implements Reader {
-        private final PbftCore core;
-        private final Checkpoints checkpoints;
-        private final ViewChanger changer;
-        private final PbftCompaction compaction;
-        private @Nullable NewView begun;
-
-        Restoration(PbftCore core, Checkpoints checkpoints, ViewChanger changer, PbftCompaction compaction) {
-            this.core = core;
-            this.compaction = compaction;
-            this.checkpoints = checkpoints;
-            this.changer = changer;
-        }
-
-        void restore(ProtocolStart start) {
-            for (RecordOp.Put record : start.ownMessages()) {
-                try {
-                    read(record, start.limits(), this);
-                } catch (MalformedException | BadSignatureException e) {
-                    throw new Invariant.Violation("an own record cannot be read back: " + e.getMessage());
-                }
-            }
-            NewView view = begun;
-            if (view != null && view.statement().view() == core.view.number()) {
-                for (Statement proposal : view.proposals()) {
-                    if (core.slots.inWindow(proposal.index())
-                            && core.slots.at(proposal.index()).proposalOf(proposal.view()) == null) {
-                        core.slots.at(proposal.index()).accept(proposal);
-                    }
-                }
-            }
-        }
-
-        /** Whether the view of this replica had begun before the restart. */
-        static boolean viewHadBegun(ProtocolStart start) {
-            return holds(start, NEW_VIEW);
-        }
-
-        /**
-         * Whether the VIEW-CHANGE or NEW-VIEW is there by which this replica came to its view. The number of the view
-         * is also stored beside the log. If only the message is missing, the log has lost its last write.
-         */
-        static boolean explainsView(ProtocolStart start) {
-            return holds(start, VIEW_CHANGE) || holds(start, NEW_VIEW);
-        }
-
-        private static boolean holds(ProtocolStart start, long place) {
-            long view = start.hardState().term();
-            return view == 0
-                    || start.ownMessages().stream().anyMatch(r -> r.key().index() == place && r.term() == view);
-        }
-
-        /** The stable checkpoint before the restart; 0 if its record is missing or unreadable. */
-        static long stable(List<RecordOp.Put> records) {
-            for (RecordOp.Put record : records) {
-                if (record.key().index() == STABLE) {
-                    try {
-                        return ByteReader.all(record.payload(), CheckpointCertificate::decode)
-                                .index();
-                    } catch (MalformedException e) {
-                        return 0;
-                    }
-                }
-            }
-            return 0;
-        }
-
-        private void own(@Nullable Statement statement) {
-            if (statement != null && statement.signer() == core.self) {
-                core.guard.signed(statement);
-            }
-        }
-
-        @Override
-        public void accepted(Statement proposal, @Nullable Statement prepare) {
-            if (!core.slots.inWindow(proposal.index())) {
-                return;
-            }
-            Slot slot = core.slots.at(proposal.index());
-            slot.accept(proposal);
-            own(proposal);
-            own(prepare);
-            if (prepare != null) {
-                slot.ownPrepare(prepare);
-            }
-        }
-
-        @Override
-        public void body(Batch batch, Hash digest) {
-            if (core.slots.inWindow(batch.index())) {
-                Slot slot = core.slots.at(batch.index());
-                slot.hold(digest, batch);
-                slot.stored(digest);
-            }
-        }
-
-        @Override
-        public void otherBody(Batch batch) {
-            if (core.slots.inWindow(batch.index())) {
-                core.slots.at(batch.index()).hold(batch.digest(core.context), batch);
-            }
-        }
-
-        @Override
-        public void prepared(PreparedCertificate certificate, Statement commit) {
-            if (!core.slots.inWindow(certificate.index())) {
-                return;
-            }
-            Slot slot = core.slots.at(certificate.index());
-            slot.prepared(certificate);
-            own(commit);
-            slot.ownCommit(commit, 0);
-        }
-
-        @Override
-        public void checkpoint(Checkpoint own) {
-            if (own.index() > core.slots.low()) {
-                own(own.statement());
-                checkpoints.restored(own);
-            }
-        }
-
-        @Override
-        public void viewChange(ViewChange own) {
-            own(own.statement());
-            if (own.statement().view() == core.view.number()) {
-                changer.restored(own);
-            }
-        }
-
-        @Override
-        public void newView(NewView view) {
-            own(view.statement());
-            if (view.statement().view() == core.view.number()) {
-                begun = view;
-                changer.restored(view);
-            }
-        }
-
-        @Override
-        public void marked(CheckpointCertificate certificate) {
-            compaction.restored(certificate);
-        }
-
-        @Override
-        public void stable(CheckpointCertificate certificate) {
-            checkpoints.restored(certificate);
-            core.slots.raise(certificate.index());
-            core.guard.close(certificate.index());
         }
     }
 }

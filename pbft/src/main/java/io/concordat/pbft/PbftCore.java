@@ -7,7 +7,6 @@ import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.OwnVoteStore.Restoration;
 import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.Requests.Allowance;
 import io.concordat.protocol.ClusterTime;
@@ -64,7 +63,7 @@ final class PbftCore {
         this.guard = new SigningGuard(signer, context, self);
         this.out =
                 new StepOutput(quorums.members().stream().filter(m -> m != self).toList(), start.nextIoSeq());
-        this.view = new CurrentView(quorums, self, start.hardState().term(), Restoration.viewHadBegun(start));
+        this.view = new CurrentView(quorums, self, start.hardState().term(), OwnVoteStore.viewHadBegun(start));
         this.time = new ClusterTime(start.lastProposedNanos(), 0);
         this.slots = new SlotWindow(config.window(), ViewChangeRules.GENESIS);
         config.requireFrames(quorums, limits);

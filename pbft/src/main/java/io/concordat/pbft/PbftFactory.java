@@ -2,7 +2,6 @@ package io.concordat.pbft;
 
 import io.concordat.config.Settings;
 import io.concordat.pbft.OwnVoteStore.PbftPromises;
-import io.concordat.pbft.OwnVoteStore.Restoration;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.Message;
@@ -39,7 +38,7 @@ public final class PbftFactory implements ProtocolFactory {
 
     @Override
     public long bodiesAfter(List<RecordOp.Put> ownMessages) {
-        return Restoration.stable(ownMessages);
+        return OwnVoteStore.stable(ownMessages);
     }
 
     @Override

@@ -2,12 +2,12 @@ package io.concordat.raft;
 
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
-import io.concordat.protocol.AdminRequest.SnapshotRequests;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.protocol.SnapshotRequests;
 import io.concordat.protocol.StepOutput;
 import java.util.List;
 
