@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArchitectureTest {
     private static final Pattern OUR_CLASSES = Pattern.compile("/target/(classes|concordat-[a-z]+-[^/]*\\.jar)/?$");
     private static final int FILES_OF_A_CIRCLE = 3;
+    private static final int LINES_OF_A_SMALL_FILE = 30;
     private static JavaClasses ours;
 
     @BeforeAll
@@ -100,10 +102,55 @@ class ArchitectureTest {
         Exceptions exceptions = Exceptions.read("circle");
         List<String> circles = Circles.of(ours).stream()
                 .filter(circle -> circle.size() > FILES_OF_A_CIRCLE)
-                .map(circle -> String.join(" ", circle))
+                .map(circle -> circle.size() + " files: " + String.join(" ", circle))
                 .toList();
         assertThat(exceptions.beyond(circles)).isEmpty();
         assertThat(exceptions.unused()).isEmpty();
+    }
+
+    @Test
+    void noSmallFileHasOnlyOneUser() {
+        Exceptions exceptions = Exceptions.read("small");
+        assertThat(exceptions.beyond(smallFilesWithOneUser(ours, "main")))
+                .as("move each into the file that uses it")
+                .isEmpty();
+        assertThat(exceptions.unused()).isEmpty();
+    }
+
+    @Test
+    void aSmallFileWithOneUserIsCaught() {
+        JavaClasses fixtures = new ClassFileImporter().importClasses(ImpureProtocol.class, Wall.class);
+        assertThat(smallFilesWithOneUser(fixtures, "test"))
+                .singleElement()
+                .asString()
+                .startsWith(Wall.class.getName());
+    }
+
+    /** Types of the API are exempt, because the programs of users implement or call them. */
+    private static List<String> smallFilesWithOneUser(JavaClasses classes, String sourceSet) {
+        Map<String, Set<String>> users = new TreeMap<>();
+        for (JavaClass user : classes) {
+            for (Dependency dependency : user.getDirectDependenciesFromSelf()) {
+                String used = Circles.file(dependency.getTargetClass().getBaseComponentType());
+                if (classes.contain(used) && !used.equals(Circles.file(user))) {
+                    users.computeIfAbsent(used, file -> new TreeSet<>()).add(Circles.file(user));
+                }
+            }
+        }
+        List<String> found = new ArrayList<>();
+        users.forEach((file, by) -> {
+            if (by.size() == 1 && !file.startsWith("io.concordat.api.") && !file.contains(".wire.")) {
+                Path source = Path.of(
+                        Modules.of(classes.get(file)), "src", sourceSet, "java", file.replace('.', '/') + ".java");
+                long lines = SourceTree.read(SourceTree.root().resolve(source))
+                        .lines()
+                        .count();
+                if (lines < LINES_OF_A_SMALL_FILE) {
+                    found.add(file + ": " + lines + " lines, used only by " + by);
+                }
+            }
+        });
+        return found;
     }
 
     @Test

@@ -39,7 +39,7 @@ final class Circles {
         return circles.found;
     }
 
-    private static String file(JavaClass type) {
+    static String file(JavaClass type) {
         return type.getName().replaceAll("[$\\[;].*", "");
     }
 

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Places that may break a rule, from {@code src/test/resources/house-exceptions.txt}: "RULE: BEGINNING OF THE
- * COMPLAINT". The list may only shrink: an entry that nothing needs any more is an error too.
+ * COMPLAINT # REASON". The list may only shrink: an entry that nothing needs any more is an error too.
  */
 final class Exceptions {
     private final Set<String> allowed = new LinkedHashSet<>();
@@ -20,8 +20,16 @@ final class Exceptions {
         SourceTree.read(SourceTree.root().resolve("cli/src/test/resources/house-exceptions.txt"))
                 .lines()
                 .filter(line -> line.startsWith(rule + ": "))
-                .forEach(line -> exceptions.allowed.add(line.substring(rule.length() + 2)));
+                .forEach(line -> exceptions.allowed.add(withoutReason(line).substring(rule.length() + 2)));
         return exceptions;
+    }
+
+    private static String withoutReason(String line) {
+        int reason = line.strip().indexOf(" # ");
+        if (reason < 0) {
+            throw new IllegalStateException("an exception needs a reason after #: " + line);
+        }
+        return line.substring(0, reason);
     }
 
     /** The complaints that no entry covers. */

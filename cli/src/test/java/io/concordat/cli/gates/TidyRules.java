@@ -127,7 +127,7 @@ final class TidyRules {
         public Void visitMethod(MethodTree tree, Void nothing) {
             int parameters = tree.getParameters().size();
             // Tests have tables of arguments; what a record has is no list that a caller must keep in order by heart.
-            if (parameters > PARAMETERS && !name.contains("src/test/")) {
+            if (parameters > PARAMETERS && !name.contains("src/test/") && !isCompactConstructor(tree)) {
                 found.add(name + ": method " + tree.getName() + " has " + parameters + " parameters, at most "
                         + PARAMETERS);
             }
@@ -139,6 +139,12 @@ final class TidyRules {
                 }
             }
             return super.visitMethod(tree, nothing);
+        }
+
+        /** Its parameters are the components of the record, so they precede it in the source. */
+        private boolean isCompactConstructor(MethodTree tree) {
+            return positions.getStartPosition(unit, tree.getParameters().get(0))
+                    < positions.getStartPosition(unit, tree);
         }
 
         private long line(Tree tree, boolean end) {

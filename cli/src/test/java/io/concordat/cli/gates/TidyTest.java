@@ -62,6 +62,13 @@ class TidyTest {
         assertThat(TidyRules.check("a/src/test/Tidy.java", source)).isEmpty();
     }
 
+    @Test
+    void theComponentsOfARecordAreNotParameters() {
+        String six = "(int a, int b, int c, int d, int e, int f)";
+        assertThat(TidyRules.check("A.java", "record A" + six + " { A {} }")).isEmpty();
+        assertThat(TidyRules.check("A.java", "class A { A" + six + " {} }")).hasSize(1);
+    }
+
     static Stream<Arguments> untidy() {
         return Stream.of(
                 Arguments.of("A.java", "//\n".repeat(801), "at most 800"),
