@@ -123,8 +123,12 @@ final class RocksStore implements KeyValueStore {
             batch.put(array(put.key()), array(put.value()));
         } else if (change instanceof Change.Delete delete) {
             batch.delete(array(delete.key()));
-        } else if (change instanceof Change.DeleteRange range && range.from().compareTo(range.toExclusive()) < 0) {
-            batch.deleteRange(array(range.from()), array(range.toExclusive()));
+        } else if (change instanceof Change.DeleteRange range) {
+            if (range.from().compareTo(range.toExclusive()) < 0) {
+                batch.deleteRange(array(range.from()), array(range.toExclusive()));
+            }
+        } else {
+            throw new IllegalArgumentException("unknown kind: " + change.getClass());
         }
     }
 

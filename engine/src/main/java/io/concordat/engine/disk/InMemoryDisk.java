@@ -83,9 +83,12 @@ public final class InMemoryDisk implements Disk {
                     content.put(put.key().compact(), put.value().compact());
                 } else if (change instanceof Change.Delete delete) {
                     content.remove(delete.key());
-                } else if (change instanceof Change.DeleteRange range
-                        && range.from().compareTo(range.toExclusive()) < 0) {
-                    content.subMap(range.from(), range.toExclusive()).clear();
+                } else if (change instanceof Change.DeleteRange range) {
+                    if (range.from().compareTo(range.toExclusive()) < 0) {
+                        content.subMap(range.from(), range.toExclusive()).clear();
+                    }
+                } else {
+                    throw new IllegalArgumentException("unknown kind: " + change.getClass());
                 }
             }
             syncs.incrementAndGet();

@@ -192,6 +192,8 @@ public final class RecordLog {
                 }
             } else if (op instanceof RecordOp.Delete delete) {
                 encode(delete, out);
+            } else {
+                throw new IllegalArgumentException("unknown kind: " + op.getClass());
             }
         }
     }

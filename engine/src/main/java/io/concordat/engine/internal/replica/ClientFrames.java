@@ -110,6 +110,8 @@ final class ClientFrames {
             header.setIndex(taken.index());
         } else if (outcome instanceof AdminRequest.Outcome.Refused refused) {
             header.setError(refused.code().name()).setMessage(refused.message()).setLeader(leader);
+        } else {
+            throw new IllegalArgumentException("unknown kind: " + outcome.getClass());
         }
         return Frame.of(Frame.Kind.ADMIN_REPLY, group, bytes(header.build()), Bytes.EMPTY);
     }

@@ -54,6 +54,8 @@ final class ProofService {
                     executed -> read(from, question, () -> part(from, command, executed, mine)));
         } else if (question instanceof Question.EvidenceFrom evidence) {
             read(from, question, () -> evidence(evidence));
+        } else {
+            throw new IllegalArgumentException("unknown kind: " + question.getClass());
         }
     }
 
