@@ -46,11 +46,6 @@ public record ProtocolStart(
         @Nullable Signer signer,
         List<RecordOp.Put> ownMessages) {
 
-    /** The first entry in the log. */
-    public long firstIndex() {
-        return boundary.index() + 1;
-    }
-
     /** The configuration in force at the end of the log. */
     public Membership members() {
         return configurations.get(configurations.size() - 1).membership();

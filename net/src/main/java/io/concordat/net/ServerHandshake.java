@@ -335,10 +335,6 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
             }
         }
 
-        synchronized int size() {
-            return size;
-        }
-
         /** The address that identifies a host. A host has a whole /64 network of IPv6 addresses. */
         static Bytes source(Channel channel) {
             if (!(channel.remoteAddress() instanceof InetSocketAddress from) || from.getAddress() == null) {

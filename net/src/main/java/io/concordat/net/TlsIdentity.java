@@ -44,12 +44,10 @@ import org.jspecify.annotations.Nullable;
  * engine and PEM reader first, which takes a client command longer than its handshake.
  */
 public final class TlsIdentity {
-    private final Ed25519Key key;
     private final KeyManager ours;
     private final SSLContext accepting;
 
     public TlsIdentity(Ed25519Key key) {
-        this.key = key;
         try {
             PrivateKey privateKey = key.jdkPrivateKey();
             X509Certificate certificate = EnvelopeCertificate.around(key);
@@ -61,10 +59,6 @@ public final class TlsIdentity {
         } catch (GeneralSecurityException | IOException e) {
             throw unavailable(e);
         }
-    }
-
-    public Bytes publicKey() {
-        return key.publicKey();
     }
 
     SSLEngine accepting() {

@@ -161,11 +161,6 @@ public final class NodeProcesses {
         return started;
     }
 
-    /** Starts one node and waits until it says it is ready. */
-    public void start(int node, Duration timeout) throws IOException, TimeoutException {
-        awaitReady(launch(node), System.nanoTime() + timeout.toNanos());
-    }
-
     private Starting launch(int node) throws IOException {
         Path home = home(node);
         List<String> command = new ArrayList<>();

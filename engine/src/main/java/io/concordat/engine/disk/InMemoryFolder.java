@@ -124,12 +124,6 @@ public final class InMemoryFolder implements SnapshotFolder {
         content.durable = content.seen;
     }
 
-    /** Removes everything. */
-    public synchronized void wipe() {
-        names = new TreeMap<>();
-        durableNames = new TreeMap<>();
-    }
-
     private Content content(String name) throws IOException {
         Content content = names.get(name);
         if (content == null) {

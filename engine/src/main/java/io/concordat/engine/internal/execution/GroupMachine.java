@@ -289,10 +289,6 @@ public final class GroupMachine {
         return facts.index();
     }
 
-    public long effectiveNanos() {
-        return facts.effectiveNanos();
-    }
-
     /** The newest configuration executed; null before the first batch. */
     public @Nullable Membership membership() {
         return membership;

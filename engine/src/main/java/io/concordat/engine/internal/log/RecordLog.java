@@ -86,10 +86,6 @@ public final class RecordLog {
         return WatermarkSlots.open(disk, Owner.of(context, self)).acceptMoved();
     }
 
-    public int group() {
-        return group;
-    }
-
     /**
      * Entries {@code from..to} inclusive, at most {@code maxBytes} of batches but at least one entry if there is one;
      * fewer when the log ends or begins elsewhere. Every record is verified again, so that later damage is detected.

@@ -57,11 +57,6 @@ public record Manifest(
         return BucketDigests.BUCKETS / bucketsPerSection;
     }
 
-    /** The section that holds the state machine's own structure. */
-    int ownSection() {
-        return keyedSections();
-    }
-
     /** Of a state that holds the entries of {@code section} alone. */
     BucketDigests section(int section) {
         byte[] part = new byte[BucketDigests.LENGTH];
