@@ -94,7 +94,7 @@ final class Calls {
 
     void answered(Connection from, long id, Answer answer) {
         Call call = calls.get(id);
-        if (call == null || (call.node != 0 && call.node != from.node())) {
+        if (call == null || (call.node != 0 && call.node != from.node()) || !fits(answer, call.frame.kind())) {
             return;
         }
         Answer.Failure failure = failureOf(answer);
@@ -106,6 +106,16 @@ final class Calls {
         }
         calls.remove(id);
         client.deliver(() -> call.future.complete(answer));
+    }
+
+    /** Some kinds of answers need no confirmation. One Byzantine member must not end other requests with them. */
+    private static boolean fits(Answer answer, Frame.Kind request) {
+        return switch (request) {
+            case STATUS -> answer instanceof Answer.StatusAnswer;
+            case ADMIN -> answer instanceof Answer.AdminAnswer;
+            case PROOF -> answer instanceof Answer.ProofAnswer;
+            default -> answer instanceof Answer.QueryAnswer;
+        };
     }
 
     /** Null for answers that do not depend on the leader. */

@@ -3,8 +3,10 @@ package io.concordat.client;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.Messages.Answer;
+import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,13 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 class Connection implements ClientDialer.Listener {
+    /** The heap that one decoded answer, result or event takes in addition to its bytes. */
+    private static final int OVERHEAD = 64;
+
+    /** Bytes of decoded answers that wait for the loop. */
+    private final AtomicLong waiting = new AtomicLong();
+
+    private volatile boolean rejected;
     private final int node;
     private final ClusterClient client;
     private ClientDialer.@Nullable Link link;
@@ -68,18 +77,33 @@ class Connection implements ClientDialer.Listener {
 
     @Override
     public void received(Frame frame) {
+        if (rejected) {
+            return;
+        }
         Answer answer;
         try {
             answer = Answer.decode(frame, client.setup.limits());
         } catch (MalformedException e) {
-            client.loop.execute(() -> drop("MALFORMED", String.valueOf(e.getMessage())));
+            reject(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
+            return;
+        }
+        long weight = frame.length() + (long) OVERHEAD * answer.parts();
+        if (waiting.getAndAdd(weight) > 4L * client.setup.limits().connectionOutboundBytes()) {
+            reject(ErrorCode.CONNECTION_LOST, "node " + node + " sends more than this client can process");
             return;
         }
         client.loop.executeHereWhenIdle(() -> {
+            waiting.addAndGet(-weight);
             if (!ended) {
                 client.answered(this, answer);
             }
         });
+    }
+
+    /** On the I/O thread. Later frames are not even decoded. */
+    private void reject(ErrorCode code, String message) {
+        rejected = true;
+        client.loop.execute(() -> drop(code.name(), message));
     }
 
     @Override

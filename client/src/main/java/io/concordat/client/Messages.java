@@ -94,6 +94,13 @@ final class Messages {
             return Bytes.EMPTY;
         }
 
+        /** How many results or events it holds. */
+        default int parts() {
+            return this instanceof SessionEvents several
+                    ? several.events().size()
+                    : this instanceof Results results ? results.outcomes().size() : 1;
+        }
+
         /** The reason for a missing result; {@code leader} and {@code retryAfterMillis} are 0 if not given. */
         record Failure(String code, String message, int leader, boolean nothingHappened, int retryAfterMillis) {
             Failure(String code, String message, int leader, boolean nothingHappened) {
@@ -160,6 +167,9 @@ final class Messages {
 
         int SESSION_LENGTH = 16;
 
+        /** An empty event counts so much towards {@code limits.session-event-bytes}. */
+        int MIN_EVENT_COST = 32;
+
         static Answer decode(Frame frame, Limits limits) throws MalformedException {
             Bytes header = frame.header();
             try {
@@ -168,7 +178,7 @@ final class Messages {
                 return switch (frame.kind()) {
                     case REPLIES -> replies(ClientWire.Replies.parseFrom(raw), frame.joinedPayload(), limits);
                     case QUERY_REPLY -> query(ClientWire.QueryReply.parseFrom(raw), frame.joinedPayload());
-                    case EVENTS -> events(ClientWire.Events.parseFrom(raw), frame.joinedPayload());
+                    case EVENTS -> events(ClientWire.Events.parseFrom(raw), frame.joinedPayload(), limits);
                     case STATUS_REPLY -> new StatusAnswer(ClientWire.StatusReply.parseFrom(raw));
                     case PROOF_REPLY -> proof(ProofFrames.reply(frame));
                     case ADMIN_REPLY -> admin(ClientWire.AdminReply.parseFrom(raw));
@@ -254,11 +264,12 @@ final class Messages {
             return new ProofAnswer(in.id(), in.proof(), new Failure(in.error(), in.message(), 0, true));
         }
 
-        private static Answer events(ClientWire.Events in, Bytes payload) throws MalformedException {
+        private static Answer events(ClientWire.Events in, Bytes payload, Limits limits) throws MalformedException {
             ByteReader reader = new ByteReader(payload);
             int count = in.getCount();
             long first = in.getFirstNumber();
-            if (count < 0 || (long) count * 4 > payload.length() || first < 1 || first > Long.MAX_VALUE - count) {
+            int max = Math.min(payload.length() / 4, limits.sessionEventBytes() / MIN_EVENT_COST);
+            if (count < 0 || count > max || first < 1 || first > Long.MAX_VALUE - count) {
                 throw new MalformedException("events " + Long.toUnsignedString(first) + ", " + count + " of them");
             }
             List<Bytes> events = new ArrayList<>(count);

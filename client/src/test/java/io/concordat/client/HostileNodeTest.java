@@ -9,9 +9,12 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
 import io.concordat.client.Messages.Answer;
 import io.concordat.config.Limits;
+import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;
+import io.concordat.transport.ProofFrames;
 import io.concordat.transport.wire.ClientWire;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +40,7 @@ class HostileNodeTest {
                 s -> replies(s, 1, 1, new ByteWriter(9).u8(7).sized(Bytes.EMPTY).toBytes()),
                 s -> replies(s, 1, 1, new ByteWriter(9).u8(0).u32(-1).toBytes()),
                 s -> Frame.of(Frame.Kind.EVENTS, 0, events(s, 1, Integer.MAX_VALUE), Bytes.utf8("xxxx")),
+                s -> Frame.of(Frame.Kind.EVENTS, 0, events(s, 1, 40_000), Bytes.wrap(new byte[160_000])),
                 s -> Frame.of(Frame.Kind.EVENTS, 0, events(s, 0, 1), Bytes.utf8("xxxx")));
         for (int i = 0; i < malformed.size(); i++) {
             ClientFixture world = new ClientFixture();
@@ -51,6 +55,42 @@ class HostileNodeTest {
             world.settle();
             assertThat(a).isCompletedWithValue(reply("a!"));
         }
+    }
+
+    /** A status needs no confirmation by other members, so it must not count as the answer to a read. */
+    @Test
+    void oneMemberCannotEndAReadWithAnAnswerOfAnotherKind() {
+        ClientFixture world = new ClientFixture(7, Limits.DEFAULTS, List.of(1, 2, 3, 4), ReplyRule.MATCHING);
+        world.nodes.opens = false;
+        CompletableFuture<Outcome> read = world.client.query(Bytes.utf8("x"), ClientFixture.LONG);
+        world.settle();
+        FakeNodes.Wire byzantine = world.nodes.wires(4).findFirst().orElseThrow();
+
+        Bytes firstId = Protobuf.encode(ClientWire.StatusReply.newBuilder().setId(1));
+        byzantine.say(Frame.of(Frame.Kind.STATUS_REPLY, 0, firstId, Bytes.EMPTY));
+        byzantine.say(Frame.of(Frame.Kind.ADMIN_REPLY, 0, firstId, Bytes.EMPTY));
+        byzantine.say(ProofFrames.reply(0, 1, Bytes.EMPTY));
+        world.settle();
+        assertThat(read).isNotDone();
+
+        world.nodes.arrived.forEach(world.nodes::accept);
+        world.settle();
+        assertThat(read).isCompletedWithValue(reply(""));
+    }
+
+    @Test
+    void aMemberThatSendsFasterThanTheClientWorksLosesItsConnection() {
+        ClientFixture world = new ClientFixture(7, Limits.DEFAULTS, List.of(1, 2, 3, 4), ReplyRule.MATCHING);
+        ClientSession session = world.openSession();
+        FakeNodes.Wire byzantine = world.nodes.wires(4).findFirst().orElseThrow();
+
+        for (int i = 0; i < 30; i++) {
+            byzantine.say(Frame.of(Frame.Kind.EVENTS, 0, events(session, 1, 30_000), Bytes.wrap(new byte[120_000])));
+        }
+        world.settle();
+
+        assertThat(byzantine.closed).isTrue();
+        assertThat(session.usable()).isTrue();
     }
 
     @Test

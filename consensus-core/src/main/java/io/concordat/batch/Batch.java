@@ -126,6 +126,11 @@ public record Batch(
         return Hash.of(DOMAIN, context.prefix(), out.toBytes());
     }
 
+    /** The size of the largest batch that a correct leader cuts. One bundle always fits. */
+    public static int maxSize(Limits limits) {
+        return FIXED_LENGTH + Math.max(limits.batchBytes(), limits.bundleBytes() + 1_024);
+    }
+
     public int size() {
         return encoded.length();
     }

@@ -55,6 +55,7 @@ public final class ClusterTime {
     /** A batch with this time was decided. */
     public void agreed(long nanos, long now) {
         agreed = Math.max(agreed, nanos);
+        proposed = Math.max(proposed, nanos);
         if (nanos > at(now)) {
             base = nanos;
             at = now;

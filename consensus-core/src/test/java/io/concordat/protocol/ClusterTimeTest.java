@@ -29,6 +29,15 @@ class ClusterTimeTest {
         }
     }
 
+    @Test
+    void aPrimaryNeverProposesATimeBeforeTheAgreedOne() {
+        ClusterTime primary = new ClusterTime(SECOND, 0);
+        primary.agreed(5 * SECOND, 0);
+        primary.acceptable(2 * SECOND, 0);
+
+        assertThat(primary.at(0)).isEqualTo(5 * SECOND);
+    }
+
     /**
      * The leader proposes the latest time that two of the three others accept, or nothing. The third receives only the
      * decision.

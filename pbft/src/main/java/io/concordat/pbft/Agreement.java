@@ -187,6 +187,11 @@ final class Agreement {
                 return;
             }
             early.remove(index);
+            if (measured && nanos < core.time.agreed()) {
+                // It has waited while later times were agreed. Measured from it, no correct proposal would be
+                // plausible.
+                continue;
+            }
             if (measured) {
                 core.time.accepted(nanos, core.now());
             }

@@ -223,13 +223,13 @@ final class Catchup {
     /** Proposals with a later time than a quorum accepts would wait there, each of them. */
     private void boundTime() {
         List<Long> limits = peers.values().stream()
+                .filter(peer ->
+                        !peer.beat.silent() && core.now() - peer.beatAt < 3 * IDLE_BEATS * core.config.beatNanos())
                 .map(peer -> peer.beat.time() + core.now() - peer.beatAt)
                 .sorted(Comparator.reverseOrder())
                 .toList();
         int others = core.quorums.quorum() - 1;
-        if (limits.size() >= others) {
-            core.time.acceptable(limits.get(others - 1), core.now());
-        }
+        core.time.acceptable(limits.size() >= others ? limits.get(others - 1) : Long.MAX_VALUE, core.now());
     }
 
     /** The replica to ask for decided slots, if none was executed here since the last beat; 0 for none. */

@@ -16,7 +16,6 @@ import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
-import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.RecordKey;
@@ -248,8 +247,6 @@ final class OwnVoteStore {
      * number of the view.
      * </ul>
      *
-     * <p>No vote contradicts a decision in the replica's own log.
-     *
      * <p>A stable checkpoint replaces the records of the slots below it. A record of a later view replaces that of an
      * earlier one.
      */
@@ -278,10 +275,6 @@ final class OwnVoteStore {
                 return null;
             }
             Statement statement = signed.statement();
-            Hash decided = image.digestOf(RecordKind.CERTIFICATE, statement.index());
-            if (message instanceof Vote && decided != null && !decided.equals(statement.digest())) {
-                return statement + " contradicts the decision " + decided + " in its own log";
-            }
             try {
                 return supported(message, statement, image) ? null : statement + " is not supported by what is synced";
             } catch (MalformedException e) {

@@ -185,6 +185,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
 
     private static Batch batch(Input from) throws MalformedException {
         Batch batch = Batch.decode(from.payload(), from.limits());
+        require(batch.size() <= Batch.maxSize(from.limits()), "a batch within limits.batch-bytes");
         require(batch.intact(), "payload that matches its digest in batch " + batch.index());
         return batch;
     }

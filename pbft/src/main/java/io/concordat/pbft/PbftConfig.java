@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.batch.Batch;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
@@ -71,7 +72,7 @@ record PbftConfig(
         return Statement.LENGTH + list + quorum * change + list + window * (long) Statement.LENGTH;
     }
 
-    /** A longer NEW-VIEW would be dropped each time, and no view could begin after the primary has failed. */
+    /** A message that exceeds a frame is dropped each time: no view could begin, or no replica could catch up. */
     void requireFrames(Quorums quorums, Limits limits) {
         long longest = newViewBytes(quorums) + FRAME_HEADER;
         if (longest > limits.peerFrameBytes()) {
@@ -79,6 +80,12 @@ record PbftConfig(
                     + quorums.size() + " members: a view change can need a frame of " + longest
                     + " bytes, and limits.peer-frame-bytes is " + limits.peerFrameBytes()
                     + ". Lower the interval or raise the limit.");
+        }
+        long decided = Batch.maxSize(limits) + (long) quorums.quorum() * Statement.LENGTH + FRAME_HEADER;
+        if (decided > limits.peerFrameBytes()) {
+            throw new IllegalArgumentException("a batch with its certificate can need a frame of " + decided
+                    + " bytes, and limits.peer-frame-bytes is " + limits.peerFrameBytes()
+                    + ". Lower limits.batch-bytes or raise the limit.");
         }
     }
 

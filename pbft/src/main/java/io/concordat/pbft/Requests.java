@@ -2,25 +2,36 @@ package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.PbftMessage.Forward;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Requests of clients at a backup. After a while they are forwarded, because the primary may not have received them.
  * After the request timeout the primary is suspected. Each request has its own timer, so that a primary cannot ignore
- * one client while it serves the others.
+ * one client while it serves the others. Clients take turns, so that one cannot delay the timers of another.
  */
 final class Requests {
     private static final int FORWARDS_PER_TICK = 32;
 
     private final PbftCore core;
     private final Map<Hash, Pending> pending = new LinkedHashMap<>();
+    /** Not forwarded in view {@link #sentIn} yet, by client key. The first key has the next turn. */
+    private final Map<Bytes, Set<Pending>> unsent = new LinkedHashMap<>();
+    /** The others, in the order in which their timers started. */
+    private final Set<Pending> sent = new LinkedHashSet<>();
+
+    private long sentIn = -1;
+
     private final Forwarded forwarded;
     private final Allowance allowance;
     /** The cluster time at which the state machine has something to do. */
@@ -49,7 +60,23 @@ final class Requests {
     }
 
     void wanted(Bundle bundle) {
-        pending.computeIfAbsent(bundle.digest(), k -> new Pending(bundle, core.now()));
+        Pending request = new Pending(bundle, core.now());
+        if (pending.putIfAbsent(bundle.digest(), request) == null) {
+            enqueue(request);
+        }
+    }
+
+    private void enqueue(Pending request) {
+        unsent.computeIfAbsent(request.bundle.clientKey(), key -> new LinkedHashSet<>())
+                .add(request);
+    }
+
+    /** Its client gets the last turn. */
+    private void dequeue(Pending request) {
+        Set<Pending> queue = unsent.remove(request.bundle.clientKey());
+        if (queue != null && queue.remove(request) && !queue.isEmpty()) {
+            unsent.put(request.bundle.clientKey(), queue);
+        }
     }
 
     void due(long clusterNanos) {
@@ -59,12 +86,18 @@ final class Requests {
     /** The requests may be executed in an installed snapshot. Clients that still wait send theirs again. */
     void clear() {
         pending.clear();
+        unsent.clear();
+        sent.clear();
         forwarded.clear();
     }
 
     void executed(Batch batch) {
         for (Bundle bundle : batch.bundles()) {
-            pending.remove(bundle.digest());
+            Pending request = pending.remove(bundle.digest());
+            if (request != null && !sent.remove(request)) {
+                unsent.computeIfPresent(
+                        bundle.clientKey(), (key, queue) -> queue.remove(request) && queue.isEmpty() ? null : queue);
+            }
         }
         forwarded.executed(batch);
         executedAt = core.now();
@@ -87,12 +120,15 @@ final class Requests {
 
     /** Since when the oldest request has waited for the primary of this view; MAX_VALUE for none. */
     long oldestSince() {
-        long oldest = dueSince();
-        for (Pending first : pending.values()) {
-            oldest = Math.min(oldest, since(first));
-            break;
-        }
+        long oldest = pending.isEmpty() ? dueSince() : Math.min(dueSince(), since(oldest()));
         return oldest == Long.MAX_VALUE ? oldest : Math.max(oldest, core.view.since());
+    }
+
+    /** The request whose timer started first, or else the one that arrived first. */
+    private Pending oldest() {
+        return (sent.isEmpty() || sentIn != core.view.number() ? pending.values() : sent)
+                .iterator()
+                .next();
     }
 
     /**
@@ -127,22 +163,39 @@ final class Requests {
         if (primary == core.self) {
             return;
         }
-        long late = core.now() - core.config.forwardAfterNanos();
+        if (view != sentIn) {
+            sentIn = view;
+            sent.clear();
+            unsent.clear();
+            pending.values().forEach(this::enqueue);
+        }
         int left = FORWARDS_PER_TICK;
-        for (Pending request : pending.values()) {
-            if (left == 0 || request.since > late || !allowance.any(core.now())) {
-                return;
-            }
-            boolean again = core.now() - request.forwardedAt > core.config.forwardAgainNanos();
-            if (request.forwardedIn != view || again) {
+        for (Pending request : sent) {
+            if (left > 0
+                    && core.now() - request.forwardedAt > core.config.forwardAgainNanos()
+                    && allowance.any(core.now())) {
                 forward(request, view);
                 left--;
             }
         }
+        for (Pending next = nextTurn(); next != null && left-- > 0 && allowance.any(core.now()); next = nextTurn()) {
+            forward(next, view);
+        }
+    }
+
+    private @Nullable Pending nextTurn() {
+        for (Set<Pending> queue : unsent.values()) {
+            Pending first = queue.iterator().next();
+            if (core.now() - first.since >= core.config.forwardAfterNanos()) {
+                return first;
+            }
+        }
+        return null;
     }
 
     private void forward(Pending request, long view) {
-        if (request.forwardedIn != view) {
+        if (sent.add(request)) {
+            dequeue(request);
             request.firstForwardedAt = core.now();
         }
         request.forwardedIn = view;
@@ -158,14 +211,14 @@ final class Requests {
         if (pending.isEmpty()) {
             return false;
         }
-        Pending oldest = pending.values().iterator().next();
-        boolean sent = oldest.forwardedIn == core.view.number();
-        long since = sent ? oldest.forwardedAt : Math.max(oldest.since, core.view.since());
+        Pending oldest = oldest();
+        boolean wasSent = oldest.forwardedIn == core.view.number();
+        long since = wasSent ? oldest.forwardedAt : Math.max(oldest.since, core.view.since());
         if (core.now() - since <= grace) {
             return false;
         }
         // One message may be lost.
-        boolean again = sent && oldest.forwardedAt != oldest.firstForwardedAt;
+        boolean again = wasSent && oldest.forwardedAt != oldest.firstForwardedAt;
         // The primary ignores requests that were just executed. A client that lost its reply repeats its request.
         boolean repeated = forwarded.executedWithin(oldest.bundle.digest(), core.config.forwardAfterNanos());
         // The primary drops what exceeds its allowance and must not be suspected for that.
@@ -173,7 +226,7 @@ final class Requests {
             forward(oldest, core.view.number());
             return false;
         }
-        return sent;
+        return wasSent;
     }
 
     /** A rate limit in bytes. The last use may exceed it, so that no message is too large. */

@@ -20,15 +20,12 @@ import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.PromiseRules.DurableImage;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -61,16 +58,6 @@ class PbftPromisesTest {
                 signed(Phase.PREPARE, 0, 7, other.digest(CONTEXT), 2)));
         image.put(RecordOp.Put.body(PROPOSAL.digest(), BATCH));
         assertThat(broken(new Vote(PREPARE))).isNotNull();
-    }
-
-    @Test
-    void I6_noVoteContradictsTheOwnLog() {
-        image.put(OwnVoteStore.accepted(PROPOSAL, PREPARE));
-        image.put(RecordOp.Put.body(PROPOSAL.digest(), BATCH));
-        image.put(OwnVoteStore.decided(TestSignatures.committed(0, 7, PROPOSAL.digest(), FOUR)));
-        assertThat(broken(new Vote(PREPARE))).isNull();
-        image.put(OwnVoteStore.decided(TestSignatures.committed(0, 7, A, FOUR)));
-        assertThat(broken(new Vote(PREPARE))).contains("in its own log");
     }
 
     private static @Nullable String unproved(RecordOp... ops) {
@@ -149,12 +136,12 @@ class PbftPromisesTest {
 
     private static final class Image implements DurableImage {
         private final TreeMap<Long, Bytes> words = new TreeMap<>();
-        private final Map<RecordKey, Hash> digests = new HashMap<>();
+        private final TreeMap<Long, Hash> bodies = new TreeMap<>();
         private HardState hardState = HardState.INITIAL;
 
         void put(RecordOp.Put put) {
-            if (put.key().kind() != RecordKind.OWN_MESSAGE) {
-                digests.put(put.key(), put.hash());
+            if (put.key().kind() == RecordKind.BODY) {
+                bodies.put(put.key().index(), put.hash());
             } else {
                 words.put(put.key().index(), put.payload());
             }
@@ -162,7 +149,7 @@ class PbftPromisesTest {
 
         @Override
         public @Nullable Hash digestOf(RecordKind kind, long index) {
-            return digests.get(new RecordKey(kind, index));
+            return kind == RecordKind.BODY ? bodies.get(index) : null;
         }
 
         @Override

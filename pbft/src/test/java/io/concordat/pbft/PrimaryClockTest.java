@@ -46,6 +46,41 @@ class PrimaryClockTest {
     }
 
     @Test
+    void theClockOfACrashedBackupDoesNotCount() {
+        group.member(1).down = false;
+        group.pass(600);
+        group.member(4).down = true;
+        group.pass(2_000);
+        group.lose(f -> f.message() instanceof PrePrepare && f.to() == 3);
+        group.propose(1, 2);
+        group.pass(800);
+        group.loseNothing();
+        group.pass(1_200);
+        group.request(3);
+        group.pass(20);
+
+        assertThat(group.executed()).containsOnly(4L);
+    }
+
+    /** Slot 5 waits for its turn for a minute. Slot 4 releases it and is never decided. */
+    @Test
+    void aProposalThatHasWaitedDoesNotSetTheClocksOfBackupsBack() {
+        long start = reached();
+        propose(5, start);
+        group.pass(60_000);
+        propose(3, start + 60 * SECOND);
+        group.lose(f -> f.matches(Phase.PREPARE));
+        propose(4, start + 60 * SECOND);
+        group.lose(f -> f.matches(Phase.PREPARE) && f.message().term() == 0);
+
+        group.request(2);
+        group.pass(4_000);
+
+        assertThat(group.member(2).view()).isEqualTo(1);
+        assertThat(group.executed()).containsOnly(4L);
+    }
+
+    @Test
     void F03_aPrimaryGetsOneSurplusAndNotOnePerSlot() {
         long start = reached();
         for (int slot = 3; slot <= 62; slot++) {

@@ -2,16 +2,19 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.Phase;
+import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.Requests.Forwarded;
+import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Event;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,6 +37,37 @@ class RequestsTest {
 
         assertThat(group.all).allSatisfy(m -> assertThat(m.view()).isZero());
         assertThat(agreed()).isEqualTo(8_000);
+    }
+
+    /** The accomplice has more pending than backups can forward in ten seconds. */
+    @Test
+    void aClientWithManyRequestsCannotCoverForAPrimaryThatIgnoresAnother() {
+        group.settle();
+        Bytes victim = Hash.of(Bytes.utf8("victim")).bytes();
+        Bundle ignored = Bundle.close(
+                new Bundle.Identity(TestSignatures.CONTEXT.cluster(), 0, Bytes.wrap(new byte[16]), victim),
+                text -> Bytes.EMPTY);
+        group.lose(f -> f.to() == 1
+                && f.message() instanceof Forward forward
+                && forward.bundle().clientKey().equals(victim));
+        for (int request = 0; request <= 1_200; request++) {
+            Bundle bundle = request < 1_200 ? large(request, 5_000) : ignored;
+            group.all.subList(1, 4).forEach(backup -> backup.step(new Event.BundlePending(bundle)));
+        }
+        group.pass(3_000);
+
+        assertThat(group.member(2).view()).isEqualTo(1);
+    }
+
+    /** With its certificate it might not fit a frame, and a replica that has missed it could never catch up. */
+    @Test
+    void aProposalAboveTheLimitOfABatchIsRejected() {
+        Batch batch = Batch.of(
+                2, 1, 0, IntStream.range(0, 5).mapToObj(i -> large(i, 250_000)).toList());
+        Statement statement = TestSignatures.signed(Phase.PRE_PREPARE, 0, 2, batch.digest(TestSignatures.CONTEXT), 1);
+
+        assertThat(group.deliverForged(new Flight(1, 2, new PrePrepare(statement, batch))))
+                .isFalse();
     }
 
     /** In a quiet group each one would be forwarded at once, and the primary drops what exceeds its allowance. */

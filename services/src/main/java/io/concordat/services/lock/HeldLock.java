@@ -123,6 +123,7 @@ public final class HeldLock implements AutoCloseable {
             this.name = name;
             this.owner = owner;
             this.fence = fence;
+            this.safeUntil = session.now(); // a monotonic clock may be negative
         }
 
         Bytes name() {

@@ -244,7 +244,10 @@ public final class LockClient implements AutoCloseable {
         try {
             return future.get();
         } catch (InterruptedException e) {
-            future.cancel(false);
+            if (!future.cancel(false)) {
+                // It was granted at the moment of the interrupt. Without a holder it would be renewed for ever.
+                CompletableFuture<?> unused = future.thenCompose(HeldLock::releaseAsync);
+            }
             throw e;
         } catch (CancellationException e) {
             throw new LockFailedException(ErrorCode.LOCK_BUSY, "cancelled");
