@@ -32,7 +32,6 @@
     <dependency>
       <groupId>io.concordat</groupId>
       <artifactId>concordat-services</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
   <profiles>

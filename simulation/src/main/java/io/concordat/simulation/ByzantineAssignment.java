@@ -6,11 +6,14 @@ import io.concordat.engine.HostSetup;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
+import io.concordat.simulation.ByzantineBehaviour.Scope;
+import io.concordat.simulation.ReplicaMonitor.Tracer;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Figures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Which replicas of one simulation are Byzantine, how they behave, and what the correct ones did about it. */
@@ -26,10 +29,16 @@ final class ByzantineAssignment {
     private final ByzantineTally tally = new ByzantineTally();
     private final RandomSource random;
     private final SimulationPlan plan;
+    private final long seed;
+    private final Tracer tracer;
+    private final Bytes hostileKey;
     private long commands;
 
-    ByzantineAssignment(SimulationPlan plan, long seed) {
+    ByzantineAssignment(SimulationPlan plan, long seed, Tracer tracer) {
+        this.seed = seed;
+        this.tracer = tracer;
         this.plan = plan;
+        this.hostileKey = plan.signatures.keyOf(colludingClient());
         this.random = new SeededRandom(seed ^ OWN_SEED);
         List<Integer> nodes = new ArrayList<>();
         for (int node = 1; node <= plan.nodes; node++) {
@@ -40,9 +49,27 @@ final class ByzantineAssignment {
         Collections.rotate(nodes, rotation);
         for (int i = 0; i < plan.byzantineNodes; i++) {
             ByzantineBehaviour behaviour = plan.behaviours.get(random.below(plan.behaviours.size()));
-            behaviours.put(nodes.get(i), behaviour.begin(SeededRandom.mix(seed ^ nodes.get(i))));
+            behaviours.put(nodes.get(i), behaviour.begin(scope(nodes.get(i))));
             tally.count(behaviour.name(), Figures.ZERO);
         }
+    }
+
+    /** For the general adversary in {@code process}. */
+    Scope scope(int process) {
+        Set<String> only = plan.onlyMessages;
+        return new Scope(
+                SeededRandom.mix(SeededRandom.mix(seed) + process),
+                name -> only == null || only.contains(name),
+                line -> {
+                    if (tracer.on()) {
+                        tracer.line(process, "attack", line.get());
+                    }
+                });
+    }
+
+    /** Whether this client may sign any command any number of times. */
+    boolean hostile(Bytes clientKey) {
+        return clientKey.equals(hostileKey);
     }
 
     /** To be read once, at the end. */

@@ -6,12 +6,14 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
+import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogStart;
@@ -28,6 +30,7 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.services.Services;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Figures;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
@@ -36,7 +39,11 @@ import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.time.VirtualTime;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,10 +63,15 @@ final class ReplicaMonitor implements DiskImage.Listener {
     private final ByzantineAssignment byzantine;
     private final DiskImage image;
     private final EntryTable log = new EntryTable();
+    // PBFT: the votes of all incarnations, and the decisions that this one has written. Only looked up.
+    private final Set<Vote> votes = new HashSet<>();
+    private final Map<Long, Hash> decisions = new HashMap<>();
+
     private @Nullable Protocol protocol;
     private Role role = Role.FOLLOWER;
     private long term;
     private int leader;
+    private int maxBatch;
     private boolean recovering;
     private boolean undetectedRollback;
     private long recoveredAt = NEVER;
@@ -150,6 +162,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
             invariants.replication.hardStateFound(node, start.hardState());
         }
         log.copyFrom(image.entries());
+        decisions.clear();
         recovering = !(start.recovery() instanceof Recovery.Intact)
                 || !running.status().recovery().isEmpty();
         undetectedRollback &= !stateLoss;
@@ -157,6 +170,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         invariants.execution.startedFrom(node, start.executed());
         invariants.replication.startedFrom(node, start.executed());
         state = start.snapshot();
+        maxBatch = Batch.maxSize(start.limits());
         if (tracer.on()) {
             tracer.line(
                     node,
@@ -167,6 +181,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
     }
 
     private void stepped(Protocol running, Event event, List<Effect> effects) {
+        checkVotes(effects);
         boolean ledBefore = role.leads();
         boolean elected = false;
         for (int i = 0; i < effects.size(); i++) {
@@ -206,6 +221,18 @@ final class ReplicaMonitor implements DiskImage.Listener {
         }
     }
 
+    /** A new vote is compared with the log before its step. It may leave later, when the slot is decided otherwise. */
+    private void checkVotes(List<Effect> effects) {
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Send send && send.message() instanceof Vote vote && votes.add(vote)) {
+                Hash decided =
+                        decisions.getOrDefault(vote.index(), image.digestOf(RecordKind.CERTIFICATE, vote.index()));
+                invariants.replication.votes(
+                        node, vote.index(), vote.statement().digest(), decided);
+            }
+        }
+    }
+
     private void roleChanged(Effect.RoleChanged change, Event event) {
         role = change.role();
         if (change.term() > term && correct()) {
@@ -237,6 +264,9 @@ final class ReplicaMonitor implements DiskImage.Listener {
         for (RecordOp op : write.ops()) {
             if (op instanceof RecordOp.Put put) {
                 RecordKind kind = put.key().kind();
+                if (kind == RecordKind.CERTIFICATE) {
+                    decisions.put(put.key().index(), put.hash());
+                }
                 if ((kind == RecordKind.BATCH || kind == RecordKind.BODY) && correct()) {
                     invariants.execution.stored(put.key().index(), leader != 0 && !byzantine.contains(leader));
                 }
@@ -292,6 +322,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
             long index = entry.index();
             if (correct()) {
                 byzantine.executed();
+                invariants.execution.fits(entry.batch(), maxBatch);
                 entry.batch().bundles().forEach(bundle -> invariants.execution.proposed(index, bundle));
                 invariants.execution.paced(index, entry.batch().proposedNanos());
             }
@@ -313,11 +344,6 @@ final class ReplicaMonitor implements DiskImage.Listener {
                 + entry.batch().proposedNanos());
         entry.batch().bundles().forEach(bundle -> text.append(' ').append(bundle));
         return text.toString();
-    }
-
-    /** Whether the command comes from a client that may sign it any number of times. */
-    private boolean hostile(long command) {
-        return command < 0 || command / ByzantineAssignment.COMMANDS_PER_CLIENT >= byzantine.colludingClient();
     }
 
     void executed(Place place, long id, Bytes command, Bytes reply) {
@@ -401,6 +427,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         private static final int ID_LENGTH = 8;
         private static final Bytes MACHINE = Bytes.utf8("m");
         private static final Bytes COUNTERS = Bytes.utf8("c");
+        private static final Bytes SERVICES = Bytes.utf8("s");
         /** Of a command that no correct client has sent. */
         private static final long HOSTILE = -1;
 
@@ -411,17 +438,19 @@ final class ReplicaMonitor implements DiskImage.Listener {
         private long index;
         private int position;
         private StateMachine machine;
+        private final @Nullable Services services;
         private final boolean newBuild;
         private @Nullable KeyedState counters;
 
-        /** {@code newBuild}: this version also counts its calls in the state. */
+        /** {@code newBuild}: it has other services or, without services, counts its calls in the state. */
         ObservedMachine(
-                Supplier<StateMachine> source, boolean newBuild, ReplicaMonitor monitor, Invariants invariants) {
+                Supplier<StateMachine> source, @Nullable Services services, boolean newBuild, ReplicaMonitor monitor) {
+            this.services = services;
             this.source = source;
             this.newBuild = newBuild;
             this.machine = source.get();
             this.monitor = monitor;
-            this.invariants = invariants;
+            this.invariants = monitor.invariants;
             this.node = monitor.node();
         }
 
@@ -431,17 +460,23 @@ final class ReplicaMonitor implements DiskImage.Listener {
             machine = source.get();
             machine.open(state.scoped(MACHINE));
             counters = state.scoped(COUNTERS);
+            if (services != null) {
+                services.open(state.scoped(SERVICES));
+            }
         }
 
         @Override
         public String version() {
+            if (services != null) {
+                return machine.version() + ", " + services.version();
+            }
             return newBuild ? machine.version() + " that counts" : machine.version();
         }
 
         /** Two replicas that execute one call under different versions have different states from then on. */
         private void count(String call) {
             KeyedState state = counters;
-            if (newBuild && state != null) {
+            if (newBuild && services == null && state != null) {
                 Bytes key = Bytes.utf8(call);
                 Bytes before = state.get(key);
                 long calls = before == null ? 0 : RegisterMachine.unsigned(before);
@@ -460,7 +495,12 @@ final class ReplicaMonitor implements DiskImage.Listener {
             Bytes inner = withoutId(command.bytes());
             invariants.execution.clusterTime(node, command.clusterNanos());
             invariants.execution.sessionCommand(node, command.session(), command.number(), index);
-            if (!monitor.hostile(id)) {
+            if (services != null && forService(command.bytes())) {
+                Bytes reply = services.apply(new InnerCommand(command, command.bytes()));
+                invariants.execution.result(node, place, command.bytes(), command.clusterNanos(), reply);
+                return reply;
+            }
+            if (!monitor.byzantine.hostile(command.clientKey())) {
                 invariants.clients.ran(id, place);
             }
             count("apply");
@@ -472,6 +512,11 @@ final class ReplicaMonitor implements DiskImage.Listener {
                     .u32(place.position())
                     .raw(reply)
                     .toBytes();
+        }
+
+        /** Such a command begins with the length of a name. An id begins with a zero. */
+        private static boolean forService(Bytes command) {
+            return !command.isEmpty() && command.get(0) != 0;
         }
 
         private static long id(Bytes command) {
@@ -503,14 +548,16 @@ final class ReplicaMonitor implements DiskImage.Listener {
         @Override
         public void expire(Expiry due) {
             invariants.execution.clusterTime(node, due.clusterNanos());
-            invariants.execution.expires(node, due.clusterNanos(), machine.nextDeadline());
+            invariants.execution.expires(node, due.clusterNanos(), nextDeadline());
             count("expire");
-            machine.expire(new InnerExpiry(due));
+            StateMachine first =
+                    services != null && services.nextDeadline() < machine.nextDeadline() ? services : machine;
+            first.expire(new InnerExpiry(due));
         }
 
         @Override
         public long nextDeadline() {
-            return machine.nextDeadline();
+            return Math.min(machine.nextDeadline(), services == null ? Long.MAX_VALUE : services.nextDeadline());
         }
 
         @Override
@@ -519,6 +566,9 @@ final class ReplicaMonitor implements DiskImage.Listener {
             invariants.clients.ended(node, session);
             count("sessionEnded");
             machine.sessionEnded(session, new InnerExpiry(at));
+            if (services != null) {
+                services.sessionEnded(session, new InnerExpiry(at));
+            }
         }
 
         @Override

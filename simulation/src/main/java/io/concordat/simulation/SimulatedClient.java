@@ -11,6 +11,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.internal.ServiceUser;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.Place;
 import io.concordat.simulation.internal.time.Incarnation;
@@ -56,6 +57,8 @@ final class SimulatedClient {
     private Incarnation incarnation;
     private @Nullable ClusterClient client;
     private @Nullable ClientSession session;
+    private long timeToLive;
+    private @Nullable ServiceUser services;
     private boolean opening;
     private boolean quiet;
     private boolean rests;
@@ -139,13 +142,25 @@ final class SimulatedClient {
                 cluster.limits,
                 ClientSetup.Timeouts.DEFAULTS,
                 cluster.plan.protocol.replies()));
+        if (cluster.services) {
+            services = new ServiceUser(
+                    client,
+                    next.toString(),
+                    cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT),
+                    cluster.invariants.locks);
+        }
         tick();
+    }
+
+    /** How many events of its session it has not received. */
+    long missingEvents() {
+        return session == null || !session.usable() ? 0 : cluster.invariants.clients.undelivered(session.id());
     }
 
     void crash(long downNanos) {
         Incarnation dying = incarnation;
         if (session != null) {
-            cluster.invariants.clients.orphaned(session.id());
+            cluster.invariants.clients.orphaned(session.id(), timeToLive);
         }
         dying.end();
         cluster.network.clientGone(dying);
@@ -197,6 +212,9 @@ final class SimulatedClient {
     private void tick() {
         cluster.time.after(1 + random.nextLong(2 * pace), incarnation, Activity.WORKLOAD, () -> {
             tick();
+            if (services != null) {
+                services.step(quiet || rests, session);
+            }
             if (!quiet && !rests && inFlight < MOST_IN_FLIGHT) {
                 act();
             }
@@ -324,6 +342,7 @@ final class SimulatedClient {
                 .query(client(), query, node, Duration.ofNanos(timeoutNanos), sentAt)
                 .whenComplete((outcome, failure) -> {
                     finish(() -> "query " + query, sentAt, outcome);
+                    cluster.invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
                     if (outcome instanceof Outcome.Reply reply) {
                         answered(query, begun, reply.bytes());
                     }
@@ -353,7 +372,8 @@ final class SimulatedClient {
         }
         opening = true;
         EventReceiver receiver = new EventReceiver();
-        client().openSession(Duration.ofMillis(random.between(2_000, 15_000)), Duration.ofNanos(timeoutNanos), receiver)
+        timeToLive = random.between(2_000, 15_000) * MILLI;
+        client().openSession(Duration.ofNanos(timeToLive), Duration.ofNanos(timeoutNanos), receiver)
                 .whenComplete((opened, failure) -> {
                     opening = false;
                     session = opened;
@@ -423,7 +443,11 @@ final class SimulatedClient {
             this.incarnation = new Incarnation(machine, 1, "hostile-client");
             Signer key = cluster.plan.signatures.signer(machine);
             this.dialer = new HostileDialer(
-                    cluster.network.dialer(machine, incarnation, key.publicKey()), key, cluster.time::now, seed);
+                    cluster.network.dialer(machine, incarnation, key.publicKey()),
+                    key,
+                    cluster.time::now,
+                    cluster.byzantine.scope(machine));
+            cluster.network.denyAdministration(machine);
             NodeClock clock = new NodeClock(cluster.time, random.nextLong() >>> 4);
             this.client = new ClusterClient(new ClientSetup(
                     cluster.context.cluster(),
@@ -438,6 +462,11 @@ final class SimulatedClient {
                     ClientSetup.Timeouts.DEFAULTS,
                     cluster.plan.protocol.replies()));
             tick();
+        }
+
+        void stop() {
+            incarnation.end();
+            cluster.network.clientGone(incarnation);
         }
 
         SortedMap<String, SortedMap<String, Long>> changedFields() {

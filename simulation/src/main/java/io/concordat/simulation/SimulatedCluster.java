@@ -13,6 +13,10 @@ import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.services.ServiceCatalog;
+import io.concordat.services.ServiceCatalog.CounterProvider;
+import io.concordat.services.ServiceCatalog.LockProvider;
+import io.concordat.services.Services;
 import io.concordat.simulation.ReplicaMonitor.Tracer;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.invariants.Invariants.ClientKeys;
@@ -36,6 +40,9 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
 
     final SimulationPlan plan;
     final Limits limits;
+    /** Whether the group of this seed hosts locks and counters in addition to the machine under test. */
+    final boolean services;
+
     /** The root of all chance; split it once for each purpose. */
     final RandomSource random;
 
@@ -62,10 +69,12 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         this.plan = plan;
         this.limits = SeededSettings.limits(plan, seed);
         this.nodeLimits = limits;
+        this.services = plan.services && seed % 2 == 0;
         this.random = new SeededRandom(seed);
-        this.byzantine = new ByzantineAssignment(plan, seed);
+
         this.time = new VirtualTime(this);
         this.tracer = new Tracer(plan.trace, time);
+        this.byzantine = new ByzantineAssignment(plan, seed, tracer);
         this.genesis = genesis(plan, byzantine);
         this.invariants = newInvariants();
         this.restarts = random.split();
@@ -118,9 +127,18 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         return nodeLimits != limits;
     }
 
+    /** The services of a node that starts now, or null. An upgrade adds the counters. */
+    @Nullable
+    Services newServices() {
+        List<String> names = newBuild() ? List.of(LockProvider.NAME, CounterProvider.NAME) : List.of(LockProvider.NAME);
+        return services
+                ? new ServiceCatalog(List.of(new LockProvider(), new CounterProvider())).mount(names, nodeLimits)
+                : null;
+    }
+
     /** Nodes that start from now on get limits under which the same commands have other results. */
     void upgrade() {
-        nodeLimits = nodeLimits == limits ? SeededSettings.other(limits) : limits;
+        nodeLimits = nodeLimits == limits ? SeededSettings.other(limits, plan) : limits;
         upgrades++;
     }
 
@@ -227,7 +245,7 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         /** A random source of its own, so that limits change nothing else in a seed. */
         private static final long LIMITS_SEED = 0x7469676874L;
 
-        private static final int FEW_SESSIONS = 8;
+        private static final int FEW_SESSIONS_EACH = 2;
         private static final Map<String, Integer> TIGHT = Map.of(
                 "clientFrameBytes", 64 << 10,
                 "bundleBytes", 2 << 10,
@@ -261,20 +279,24 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         static Limits limits(SimulationPlan plan, long seed) {
             RandomSource random = new SeededRandom(seed ^ LIMITS_SEED);
             boolean tight = plan.faults.contains(FaultKind.CLIENT_FLOOD) && random.chance(0.5);
-            // A group stores as many ended sessions as it has open ones. Beyond that, old requests are refused
-            // otherwise.
-            int sessions = plan.byzantineNodes > 0 && random.chance(0.5) ? FEW_SESSIONS : Limits.DEFAULTS.sessions();
-            return withSessions(tight ? Limits.DEFAULTS.with(TIGHT) : Limits.DEFAULTS, sessions);
+            Limits limits = tight ? Limits.DEFAULTS.with(TIGHT) : Limits.DEFAULTS;
+            // A group stores as many ended sessions as it may have open. With few, old requests meet the other defence.
+            return plan.byzantineNodes > 0 && random.chance(0.5) ? withFewSessions(limits, plan) : limits;
         }
 
         /** Another number of sessions decides how many ended ones the state keeps. */
-        static Limits other(Limits limits) {
-            return withSessions(limits, limits.sessions() == FEW_SESSIONS ? Limits.DEFAULTS.sessions() : FEW_SESSIONS);
+        static Limits other(Limits limits, SimulationPlan plan) {
+            // An adversary that has more sessions than a lower limit allows would rightly keep all others out.
+            return plan.byzantineNodes > 0 || plan.hostileClient
+                    ? limits.with(Map.of("sessions", limits.sessions() + 1))
+                    : withFewSessions(limits, plan);
         }
 
-        private static Limits withSessions(Limits limits, int sessions) {
+        /** Each client has its share, which an adversary cannot take. */
+        private static Limits withFewSessions(Limits limits, SimulationPlan plan) {
+            int all = FEW_SESSIONS_EACH * (plan.clients + 1);
             return limits.with(
-                    Map.of("sessions", sessions, "sessionsPerClient", Math.min(sessions, limits.sessionsPerClient())));
+                    Map.of("sessions", all, "sessionsPerClient", plan.byzantineNodes > 0 ? FEW_SESSIONS_EACH : all));
         }
     }
 }

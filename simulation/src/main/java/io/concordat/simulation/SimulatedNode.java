@@ -126,8 +126,8 @@ final class SimulatedNode {
     }
 
     private HostSetup setup(Incarnation next, OpenDisk open) {
-        ObservedMachine machine =
-                new ObservedMachine(cluster.plan.workload.machine(), cluster.newBuild(), monitor, invariants);
+        ObservedMachine machine = new ObservedMachine(
+                cluster.plan.workload.machine(), cluster.newServices(), cluster.newBuild(), monitor);
         return new HostSetup(
                 number,
                 cluster.context.cluster(),
@@ -153,6 +153,9 @@ final class SimulatedNode {
 
         @Override
         public boolean verify(Bytes publicKey, Bytes message, Bytes signature) {
+            if (cluster.genesis.clientKeys().contains(publicKey)) {
+                return verifier.verify(publicKey, message, signature); // the limit of a batch bounds these
+            }
             checks = cluster.time.events() == event ? checks + 1 : 1;
             event = cluster.time.events();
             if (checks == MOST_CHECKS) {

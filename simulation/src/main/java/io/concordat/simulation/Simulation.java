@@ -4,11 +4,17 @@ import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.simulation.SimulatedClient.ClientBehaviour;
+import io.concordat.simulation.internal.Shrinker;
+import io.concordat.simulation.internal.byzantine.ByzantineHosts;
+import io.concordat.simulation.internal.byzantine.HostileDialer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A replicated state machine under seeded faults. See the package description for an example.
@@ -17,6 +23,8 @@ import java.util.function.Supplier;
  * threads at the same time. Equal simulations of a seed have equal trace hashes, on one build.
  */
 public final class Simulation {
+    private static final Duration SHRINK_LIMIT = Duration.ofSeconds(10);
+
     private final SimulationPlan plan;
     private final long firstSeed;
     private final long lastSeed;
@@ -72,21 +80,54 @@ public final class Simulation {
         return with(p -> p.onlyFaults = Set.copyOf(numbers));
     }
 
+    /** The general adversary attacks only the messages with these names. {@link #fields} begin with them. */
+    public Simulation onlyMessages(Set<String> names) {
+        return with(p -> p.onlyMessages = Set.copyOf(names));
+    }
+
+    /** The paths of all fields that the adversaries of this simulation change, such as {@code Vote.statement.view}. */
+    public SortedSet<String> fields() {
+        SortedSet<String> all = plan.hostileClient ? HostileDialer.fields() : new TreeSet<>();
+        plan.behaviours.forEach(behaviour -> all.addAll(behaviour.fields()));
+        return all;
+    }
+
+    /** The names of the messages that the adversaries of this simulation attack. */
+    public List<String> messages() {
+        Set<String> only = plan.onlyMessages;
+        return fields().stream()
+                .map(path -> path.substring(0, path.indexOf('.')))
+                .filter(name -> only == null || only.contains(name))
+                .distinct()
+                .toList();
+    }
+
     /**
-     * Runs a failed seed again with less time and fewer faults, for at most about {@code limit}. Returns the smallest
-     * run that breaks the same invariant.
+     * Runs a failed seed again with less time, fewer faults and fewer attacks, for at most about {@code limit}. Returns
+     * the smallest run that breaks the same invariant.
      */
     public Shrunk shrink(SimulationResult failed, Duration limit) {
-        return SimulationRun.FailingSeed.find(plan, failed, limit.toNanos());
+        return new Shrinker(trace(Trace.NONE), Duration.ofNanos(plan.nanos), failed).shrink(limit);
     }
 
     /**
      * The smallest failing run that was found.
      *
-     * @param time how long faults happen in it
-     * @param result its {@link SimulationResult#faultList} names what {@link #onlyFaults} needs
+     * @param time for {@link Simulation#time}
+     * @param faults for {@link #onlyFaults}
+     * @param messages for {@link #onlyMessages}
+     * @param story its faults, its attacks, its last messages and its violation, as lines of text
      */
-    public record Shrunk(Duration time, SimulationResult result) {}
+    public record Shrunk(
+            Duration time, List<Integer> faults, List<String> messages, SimulationResult result, String story) {}
+
+    /**
+     * In every second seed the group also hosts the built-in services, and each client competes for locks. The fault
+     * {@code upgrade} then changes the list of services.
+     */
+    public Simulation services(boolean hosted) {
+        return with(p -> p.services = hosted);
+    }
 
     /** Settings of all nodes. Those that are not given here may be chosen by the seed. */
     public Simulation settings(Settings other) {
@@ -111,6 +152,11 @@ public final class Simulation {
             p.byzantineNodes = number;
             p.behaviours = List.copyOf(choices);
         });
+    }
+
+    /** With behaviours by name, as on the command line: {@code any-field}, {@code all}, or a list with commas. */
+    public Simulation byzantine(int number, String names) {
+        return byzantine(number, ByzantineHosts.parse(names));
     }
 
     /** Adds an enrolled client that sends anything. */
@@ -142,11 +188,21 @@ public final class Simulation {
 
     /** Runs all seeds on the calling thread. */
     public SimulationReport run() {
-        SimulationReport report = new SimulationReport();
+        SimulationReport report = new SimulationReport(this::explain);
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
             report.add(run(seed));
         }
         return report;
+    }
+
+    private String explain(SimulationResult failed) {
+        Shrunk smallest = shrink(failed, SHRINK_LIMIT);
+        String faults = smallest.faults().stream().map(String::valueOf).collect(Collectors.joining(", "));
+        String messages =
+                smallest.messages().stream().map(name -> '"' + name + '"').collect(Collectors.joining(", "));
+        return smallest.story() + "\nreplay: .time(Duration.parse(\"" + smallest.time() + "\")).onlyFaults(Set.of("
+                + faults + "))" + (messages().isEmpty() ? "" : ".onlyMessages(Set.of(" + messages + "))")
+                + ".trace(Trace.to(System.out)).run(" + failed.seed() + ")";
     }
 
     /** Runs one seed on the calling thread. */

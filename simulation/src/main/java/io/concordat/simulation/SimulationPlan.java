@@ -18,6 +18,11 @@ final class SimulationPlan implements Cloneable {
     @Nullable
     Set<Integer> onlyFaults;
 
+    /** Those that the general adversary attacks, by name; null for all. */
+    @Nullable
+    Set<String> onlyMessages;
+
+    boolean services;
     Workload workload = Workload.registers();
     Settings settings = Settings.NONE;
     boolean sync = true;

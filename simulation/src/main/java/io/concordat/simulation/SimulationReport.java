@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The results of several seeds. Thread-safe: seeds may be added from the threads they ran on. */
@@ -21,6 +22,16 @@ public final class SimulationReport {
     private long events;
     private long invariantChecks;
     private long traceHash;
+
+    private final Function<SimulationResult, String> explanation;
+
+    public SimulationReport() {
+        this(failed -> "");
+    }
+
+    SimulationReport(Function<SimulationResult, String> explanation) {
+        this.explanation = explanation;
+    }
 
     public synchronized void add(SimulationResult result) {
         seeds++;
@@ -75,12 +86,13 @@ public final class SimulationReport {
         return traceHash;
     }
 
-    /** Throws {@link AssertionError} with every failed seed and its first violation. */
+    /** Throws {@link AssertionError} with every failed seed and its violation, and the first one shrunk. */
     public void orThrow() {
         if (!passed()) {
             throw new AssertionError(failures().stream()
-                    .map(f -> "seed " + f.seed() + ": " + f.violations().get(0))
-                    .collect(Collectors.joining("\n")));
+                            .map(f -> "seed " + f.seed() + ": " + f.violations().get(0))
+                            .collect(Collectors.joining("\n"))
+                    + "\n" + explanation.apply(failures().get(0)));
         }
     }
 

@@ -1,21 +1,17 @@
 package io.concordat.simulation;
 
 import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
 import io.concordat.simulation.SimulatedClient.ClientBehaviour;
-import io.concordat.simulation.Simulation.Shrunk;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
-import io.concordat.simulation.SimulationResult.InjectedFault;
-import io.concordat.simulation.SimulationResult.Violation;
+import io.concordat.simulation.internal.ServiceUser;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -58,7 +54,12 @@ final class SimulationRun {
         faults.end();
         clients.forEach(SimulatedClient::quiesce);
         if (!cluster.invariants.checks.broken()) {
-            new Healing(cluster, clients).run();
+            Healing healing = new Healing(cluster, clients);
+            healing.recover();
+            if (hostile != null) {
+                hostile.stop();
+            }
+            healing.settle();
         }
         ByzantineTally byzantine = cluster.byzantine.tally();
         if (hostile != null) {
@@ -91,6 +92,8 @@ final class SimulationRun {
         private static final long REMNANTS_BOUND = 10_000 * MILLI;
 
         private static final long REQUEST_TIMEOUT = 15_000 * MILLI;
+        /** Long enough to show a cluster time that has stopped. */
+        private static final long IDLE = 1_000 * MILLI;
 
         private final SimulatedCluster cluster;
         private final List<SimulatedClient> clients;
@@ -106,27 +109,25 @@ final class SimulationRun {
             this.nodes = cluster.correctNodes();
         }
 
-        void run() {
+        /** Clients are served again, although the adversaries continue. */
+        void recover() {
             awaitRemnants();
-            cluster.invariants.replication.calmFrom(
-                    nodes.stream().mapToLong(n -> n.monitor.term()).max().orElse(0));
+            cluster.invariants.replication.calmFrom(term());
             await("every-request-answered", () -> inFlight() == 0, () -> inFlight() + " requests are unanswered");
-            clients.forEach(client -> request(client, true));
-            clients.forEach(client -> request(client, false));
-            int requests = 2 * clients.size();
-            await(
-                    "fresh-requests-served",
-                    () -> served == requests,
-                    () -> (requests - served) + " of " + requests + " fresh requests are not served; " + describe());
+            serve(clients);
             await("replicas-whole", () -> nodes.stream().allMatch(n -> n.monitor.intact()), this::describe);
             if (cluster.byzantine.any()) {
                 cluster.invariants.replication.servedAgain();
-                // A lifetime is at most half of the bound.
-                await(
-                        "dead-sessions-end",
-                        () -> cluster.invariants.clients.orphans().isEmpty(),
-                        () -> "sessions of dead clients: " + cluster.invariants.clients.orphans());
             }
+            letTimePass();
+            await(
+                    "events-arrive",
+                    () -> missingEvents() == 0,
+                    () -> missingEvents() + " events have not reached their clients");
+        }
+
+        /** Without requests the nodes hold nothing for clients, and their states are equal. */
+        void settle() {
             long[] pending = new long[nodes.size()];
             Arrays.fill(pending, -1);
             await(
@@ -139,6 +140,51 @@ final class SimulationRun {
                     "replicas-equal",
                     () -> all(indexes, Math.max(0, indexes[0]), clients.get(0)::compareState),
                     () -> "states at " + Arrays.toString(indexes) + "; " + describe());
+        }
+
+        /** Each of these clients gets a new write and a new read answered. */
+        private void serve(List<SimulatedClient> asking) {
+            int requests = 2 * asking.size();
+            served = 0;
+            asking.forEach(client -> request(client, true));
+            asking.forEach(client -> request(client, false));
+            // Where sessions are few, a client may have to wait until those of its ended incarnations expire.
+            await(
+                    "fresh-requests-served",
+                    BOUND + (cluster.services ? ServiceUser.SESSION_NANOS : 0),
+                    () -> served == requests,
+                    () -> (requests - served) + " of " + requests + " fresh requests are not served; " + describe());
+        }
+
+        /**
+         * Sessions of dead clients end within twice their time to live, and the time to replace a leader. This bounds
+         * how much a Byzantine primary can slow down cluster time. Under a correct leader it follows real time closely.
+         */
+        private void letTimePass() {
+            long term = term();
+            boolean correctLeader = nodes.stream().anyMatch(n -> n.monitor.leads() && n.monitor.term() == term);
+            long clusterTime = cluster.invariants.execution.clusterTime();
+            long began = time.now();
+            Map<Bytes, Long> orphans = cluster.invariants.clients.orphans();
+            long longest = orphans.values().stream().max(Long::compare).orElse(0L);
+            await(
+                    "dead-sessions-end",
+                    2 * longest + REQUEST_TIMEOUT,
+                    () -> orphans.isEmpty() && time.now() - began >= IDLE,
+                    () -> "sessions of dead clients: " + orphans.keySet());
+            long passed = time.now() - began;
+            serve(clients.subList(0, 1));
+            if (correctLeader && term == term() && !cluster.invariants.checks.broken()) {
+                cluster.invariants.execution.advanced(cluster.invariants.execution.clusterTime() - clusterTime, passed);
+            }
+        }
+
+        private long term() {
+            return nodes.stream().mapToLong(n -> n.monitor.term()).max().orElse(0);
+        }
+
+        private long missingEvents() {
+            return clients.stream().mapToLong(SimulatedClient::missingEvents).sum();
         }
 
         /**
@@ -174,14 +220,18 @@ final class SimulationRun {
 
         /** Checks {@code done} every 50 ms. It is a violation if that takes too long. */
         private void await(String invariant, BooleanSupplier done, Supplier<String> state) {
-            long until = time.now() + BOUND;
+            await(invariant, BOUND, done, state);
+        }
+
+        private void await(String invariant, long bound, BooleanSupplier done, Supplier<String> state) {
+            long until = time.now() + bound;
             while (!done.getAsBoolean()) {
                 if (cluster.invariants.checks.broken()) {
                     return;
                 }
                 if (time.now() >= until) {
                     cluster.invariants.checks.violated(
-                            invariant, "after " + BOUND / MILLI + " ms without faults: " + state.get());
+                            invariant, "after " + bound / MILLI + " ms without faults: " + state.get());
                     return;
                 }
                 time.runUntil(time.now() + 50 * MILLI);
@@ -226,79 +276,6 @@ final class SimulationRun {
             return nodes.stream()
                     .map(node -> "node " + node.number + (node.up() ? " " + node.monitor.describe() : " is down"))
                     .collect(Collectors.joining("; "));
-        }
-    }
-
-    /**
-     * Looks for a smaller run of a seed that breaks the same invariant: less time, then fewer faults (delta debugging,
-     * Zeller and Hildebrandt 2002). Every fault has random numbers of its own, so the others stay as they are when it
-     * is left out.
-     */
-    static final class FailingSeed {
-        private static final long MARGIN_NANOS = 1_000_000;
-
-        private final Function<Attempt, SimulationResult> runs;
-        private final String invariant;
-        private final long deadline;
-
-        private record Attempt(Duration time, Set<Integer> faults) {}
-
-        private FailingSeed(Function<Attempt, SimulationResult> runs, String invariant, long deadline) {
-            this.runs = runs;
-            this.invariant = invariant;
-            this.deadline = deadline;
-        }
-
-        static Shrunk find(SimulationPlan plan, SimulationResult failed, long limitNanos) {
-            Violation broken = failed.violations().get(0);
-            FailingSeed search = new FailingSeed(
-                    attempt -> new Simulation(plan, 1, 1)
-                            .time(attempt.time)
-                            .onlyFaults(attempt.faults)
-                            .run(failed.seed()),
-                    broken.invariant(),
-                    System.nanoTime() + limitNanos);
-            Shrunk smallest = new Shrunk(Duration.ofNanos(plan.nanos), failed);
-            Duration shorter = Duration.ofNanos(broken.atNanos() + MARGIN_NANOS);
-            if (shorter.compareTo(smallest.time()) < 0) {
-                smallest = search.smaller(new Attempt(shorter, new TreeSet<>(numbers(failed))), smallest);
-            }
-            return search.withFewerFaults(smallest);
-        }
-
-        private Shrunk smaller(Attempt attempt, Shrunk otherwise) {
-            SimulationResult result = runs.apply(attempt);
-            boolean same =
-                    result.violations().stream().anyMatch(v -> v.invariant().equals(invariant));
-            return same ? new Shrunk(attempt.time, result) : otherwise;
-        }
-
-        /** Leaves out large parts first, then single faults. */
-        private Shrunk withFewerFaults(Shrunk start) {
-            Shrunk smallest = start;
-            List<Integer> left = numbers(start.result());
-            for (int part = left.size(); part >= 1; part /= 2) {
-                int from = 0;
-                while (from < left.size() && System.nanoTime() - deadline < 0) {
-                    Set<Integer> others = new TreeSet<>(left);
-                    others.removeAll(left.subList(from, Math.min(left.size(), from + part)));
-                    Shrunk next = smaller(new Attempt(smallest.time(), others), smallest);
-                    if (next == smallest) {
-                        from += part;
-                    } else {
-                        smallest = next;
-                        left = numbers(next.result());
-                    }
-                }
-            }
-            return smallest;
-        }
-
-        private static List<Integer> numbers(SimulationResult result) {
-            return result.faultList().stream()
-                    .map(InjectedFault::number)
-                    .distinct()
-                    .toList();
         }
     }
 }

@@ -16,20 +16,17 @@ import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Simulation.Shrunk;
 import io.concordat.simulation.SimulationReport;
 import io.concordat.simulation.SimulationResult;
-import io.concordat.simulation.SimulationResult.InjectedFault;
-import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Trace;
-import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -54,6 +51,7 @@ import picocli.CommandLine.Spec;
             "  concordat sim --seeds 1..50 --faults powercut,powercut-all --set log.sync=false   must find something",
             "  concordat sim --protocol pbft --nodes 7 --seeds 1..50",
             "  concordat sim --protocol pbft --byzantine all --seeds 1..200",
+            "  concordat sim --protocol pbft --byzantine any-field --hostile-client --seeds 1..20 --fields",
             "  concordat sim --seed 17 --trace"
         })
 public final class SimCommand extends ResultCommand {
@@ -71,6 +69,8 @@ public final class SimCommand extends ResultCommand {
             "--seeds",
             "--sim-time",
             "--only-faults",
+            "--only-messages",
+            "--fields",
             "--shrink",
             "--stop-at-first",
             "--output",
@@ -99,6 +99,15 @@ public final class SimCommand extends ResultCommand {
             paramLabel = "N,…",
             description = "Leave out all faults but these. A failed seed prints which ones it needs.")
     private @Nullable String onlyFaults;
+
+    @Option(
+            names = "--only-messages",
+            paramLabel = "NAME,…",
+            description = "The general adversary attacks only these messages, or none. --fields names them.")
+    private @Nullable String onlyMessages;
+
+    @Option(names = "--fields", description = "Print how often the general adversary changed each field, by role.")
+    private boolean fields;
 
     @Option(
             names = "--shrink",
@@ -152,12 +161,6 @@ public final class SimCommand extends ResultCommand {
             description = "How many are Byzantine (default f, the most that PBFT tolerates; f+1 must fail).")
     private @Nullable Integer byzantineNodes;
 
-    /** The name of earlier versions. */
-    @Option(names = "--liars", hidden = true)
-    private void byzantineNodes(int number) {
-        byzantineNodes = number;
-    }
-
     @Option(names = "--real-signatures", description = "Ed25519 instead of keyed hashes that cost nothing.")
     private boolean realSignatures;
 
@@ -186,7 +189,10 @@ public final class SimCommand extends ResultCommand {
                 && !report.failures().isEmpty()) {
             explain(simulation, report.failures().get(0));
         }
-        Map<String, Object> result = figures(report, wall);
+        if (fields) {
+            printFields(simulation, report);
+        }
+        Map<String, Object> result = figures(simulation, report, wall);
         output.result(
                 result,
                 report.seeds() + " seeds, " + report.failures().size() + " failures, " + report.events() + " events, "
@@ -200,46 +206,32 @@ public final class SimCommand extends ResultCommand {
     private void explain(Simulation simulation, SimulationResult failed) {
         Output.say("looking for a smaller run of seed " + failed.seed() + " …");
         Shrunk smallest = simulation.shrink(failed, shrink);
-        List<InjectedFault> needed = smallest.result().faultList();
-        Output.say("seed " + failed.seed() + " needs " + needed.size() + " of "
-                + failed.faultList().size() + " faults:");
-        needed.forEach(fault -> Output.say("  " + fault));
-        Set<Integer> numbers =
-                needed.stream().map(InjectedFault::number).collect(Collectors.toCollection(TreeSet::new));
-        Violation broken = smallest.result().violations().get(0);
-        Story story = new Story(broken.atNanos());
-        simulation.time(smallest.time()).onlyFaults(numbers).trace(story).run(failed.seed());
-        Output.say("its last messages:");
-        story.last.forEach(Output::say);
-        Output.say("then " + broken);
-        String list =
-                numbers.isEmpty() ? "0" : numbers.stream().map(String::valueOf).collect(Collectors.joining(","));
-        Output.say("replay: " + replay(failed.seed(), smallest.time()) + " --only-faults " + list);
+        Output.say(smallest.story());
+        String neededFaults = smallest.faults().isEmpty()
+                ? "0"
+                : smallest.faults().stream().map(String::valueOf).collect(Collectors.joining(","));
+        String neededMessages = smallest.messages().isEmpty() ? "none" : String.join(",", smallest.messages());
+        Output.say("replay: "
+                + replay(
+                        failed.seed(),
+                        smallest.time(),
+                        neededFaults,
+                        simulation.fields().isEmpty() ? null : neededMessages));
     }
 
-    /** The end of a run without what repeats itself. */
-    private static final class Story implements Trace {
-        private static final Set<String> TOLD =
-                Set.of("send", "role", "start", "crash", "powercut", "fault", "refused");
-        private static final int MOST_LINES = 25;
-
-        private final Deque<String> last = new ArrayDeque<>();
-        private final long until;
-
-        Story(long until) {
-            this.until = until;
+    /** One row for each field and one column for each role of the sender. */
+    private void printFields(Simulation simulation, SimulationReport report) {
+        SortedMap<String, TreeMap<String, Long>> changed = report.byzantine().changedFields();
+        SortedSet<String> roles = new TreeSet<>();
+        changed.values().forEach(counts -> roles.addAll(counts.keySet()));
+        List<Map<String, Object>> rows = new ArrayList<>();
+        for (String field : simulation.fields()) {
+            Map<String, Object> row = Json.object("field", field);
+            roles.forEach(role ->
+                    row.put(role, changed.getOrDefault(field, new TreeMap<>()).getOrDefault(role, 0L)));
+            rows.add(row);
         }
-
-        @Override
-        public void line(long nanos, int process, String what, String detail) {
-            boolean beat = what.equals("send") && (detail.contains(" Beat[") || detail.contains(" Heartbeat"));
-            if (TOLD.contains(what) && !beat && !detail.isEmpty() && nanos <= until) {
-                last.addLast(String.format("  %.6f s  node %d  %s %s", nanos / 1e9, process, what, detail));
-                if (last.size() > MOST_LINES) {
-                    last.removeFirst();
-                }
-            }
-        }
+        output.named(rows);
     }
 
     private static Set<Integer> numbers(String list) {
@@ -263,7 +255,7 @@ public final class SimCommand extends ResultCommand {
         }
     }
 
-    private Map<String, Object> figures(SimulationReport report, double wall) {
+    private Map<String, Object> figures(Simulation simulation, SimulationReport report, double wall) {
         Map<String, Object> result = Json.object("protocol", group.protocol, "seeds", report.seeds());
         result.put("failures", report.failures().size());
         result.put("simulatedSeconds", report.simulatedSeconds());
@@ -280,11 +272,12 @@ public final class SimCommand extends ResultCommand {
         if (byzantine != null) {
             result.put("byzantine", behaviours(report));
         }
-        if (!report.byzantine().changedFields().isEmpty()) {
-            result.put("changedFields", report.byzantine().changedFields());
-        }
-        if (byzantine != null) {
-            SortedSet<String> unchanged = new TreeSet<>(ByzantineHosts.fields());
+        SortedSet<String> unchanged = simulation.fields();
+        if (!unchanged.isEmpty()) {
+            if (output.json()) {
+                result.put("changedFields", report.byzantine().changedFields());
+            }
+            result.put("fields", unchanged.size());
             unchanged.removeAll(report.byzantine().changedFields().keySet());
             result.put("unchangedFields", List.copyOf(unchanged));
         }
@@ -301,16 +294,34 @@ public final class SimCommand extends ResultCommand {
                     .nodes(group.nodes())
                     .time(simTime)
                     .faults(faults)
+                    .services(true)
                     .settings(Settings.of(others))
                     .sync(sync)
                     .distance(latency, bandwidth == null ? 0 : Units.bytes(bandwidth))
                     .signatures(realSignatures ? Signatures.ED25519 : Signatures.HASHES);
             Simulation chosen = onlyFaults == null ? simulation : simulation.onlyFaults(numbers(onlyFaults));
             Simulation withClient = chosen.hostileClient(hostileClient);
-            return byzantine == null ? withClient : withByzantine(withClient, byzantine);
+            Simulation attacked = byzantine == null ? withClient : withByzantine(withClient, byzantine);
+            return restricted(attacked);
         } catch (IllegalArgumentException e) {
             throw CommandFailed.usage(String.valueOf(e.getMessage()), "see `concordat sim --help`");
         }
+    }
+
+    private Simulation restricted(Simulation simulation) {
+        List<String> known = simulation.messages();
+        if (known.isEmpty() && (fields || onlyMessages != null)) {
+            throw new IllegalArgumentException(
+                    "--fields and --only-messages need --byzantine any-field or --hostile-client");
+        }
+        if (onlyMessages == null) {
+            return simulation;
+        }
+        List<String> names = onlyMessages.equals("none") ? List.of() : List.of(onlyMessages.split(",", -1));
+        if (!known.containsAll(names)) {
+            throw new IllegalArgumentException("--only-messages " + onlyMessages + ": the messages are " + known);
+        }
+        return simulation.onlyMessages(Set.copyOf(names));
     }
 
     private Simulation withByzantine(Simulation simulation, String names) {
@@ -318,8 +329,7 @@ public final class SimCommand extends ResultCommand {
             throw new IllegalArgumentException("--byzantine is about pbft: " + group.protocol + " trusts its members");
         }
         Integer chosen = byzantineNodes;
-        return simulation.byzantine(
-                chosen == null ? Quorum.byzantineFaults(group.nodes()) : chosen, ByzantineHosts.parse(names));
+        return simulation.byzantine(chosen == null ? Quorum.byzantineFaults(group.nodes()) : chosen, names);
     }
 
     private static Map<String, Object> behaviours(SimulationReport report) {
@@ -344,7 +354,7 @@ public final class SimCommand extends ResultCommand {
             complain(
                     "seed " + failure.seed() + " broke " + broken,
                     broken.invariant() + " holds in every run",
-                    replay(failure.seed(), simTime));
+                    replay(failure.seed(), simTime, onlyFaults, onlyMessages));
         });
         if (failures.size() > MOST_NAMED) {
             Output.say("and " + (failures.size() - MOST_NAMED) + " seeds more");
@@ -354,8 +364,7 @@ public final class SimCommand extends ResultCommand {
             for (FaultKind kind : FaultKind.parse(faults)) {
                 if (!report.faults().fired().containsKey(kind.word())) {
                     complain(
-                            "fault " + kind.word() + " never fired in " + range.count()
-                                    + " seeds: what was not tried was not shown",
+                            "fault " + kind.word() + " never fired in " + range.count() + " seeds: it is untested",
                             "every listed fault",
                             "Simulate longer, or leave it out of --faults.");
                     held = false;
@@ -375,7 +384,7 @@ public final class SimCommand extends ResultCommand {
     }
 
     /** All options of this call, but for one seed. */
-    private String replay(long failed, Duration time) {
+    private String replay(long failed, Duration time, @Nullable String faultList, @Nullable String messageList) {
         StringBuilder command = new StringBuilder("concordat sim --protocol " + group.protocol + " --seed " + failed
                 + " --sim-time " + time.toNanos() / 1_000 + "us");
         for (OptionSpec option :
@@ -387,6 +396,8 @@ public final class SimCommand extends ResultCommand {
                         .append(value));
             }
         }
+        command.append(faultList == null ? "" : " --only-faults " + faultList);
+        command.append(messageList == null ? "" : " --only-messages " + messageList);
         return command.append(" --trace").toString();
     }
 }

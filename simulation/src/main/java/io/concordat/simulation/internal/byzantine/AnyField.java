@@ -5,6 +5,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier.BadSignatureException;
@@ -25,13 +26,16 @@ import io.concordat.pbft.UnguardedSigner;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
+import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import io.concordat.simulation.internal.byzantine.ChangedTransport.Changes;
+import io.concordat.simulation.internal.byzantine.MessageFields.BundleContents;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerHello.SignedStart;
-import io.concordat.transport.wire.ClientWire;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.SortedSet;
@@ -45,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnyField extends Behaviour {
     private static final long LATEST_NANOS = 3_000_000_000L;
-    private static final int WITHHELD_PERCENT = 2;
+
     private static final int LATE_PERCENT = 2;
     private static final int REPEATED_PERCENT = 2;
     private static final int INVENTED_PERCENT = 5;
@@ -63,14 +67,13 @@ final class AnyField extends Behaviour {
 
     private record Late(long at, Effect.Send send) {}
 
-    /** The payload of a frame for clients, which has no fields. */
-    private record ClientPayload(Bytes bytes) {}
-
-    /** The fields that this behaviour can change in messages between replicas. */
+    /** The fields that this behaviour can change. */
     static SortedSet<String> fields() {
         SortedSet<String> all = new TreeSet<>(MessageFields.paths(PbftMessage.class));
         all.addAll(MessageFields.paths(SnapshotMessage.class));
         all.addAll(MessageFields.paths(PeerHello.class));
+        all.addAll(FrameAttacks.fields(FrameAttacks.ANSWERS));
+        EnvelopeHeader.getDescriptor().getFields().forEach(field -> all.add("EnvelopeHeader." + field.getName()));
         return all;
     }
 
@@ -86,24 +89,24 @@ final class AnyField extends Behaviour {
     void send(Effect.Send send, ByzantineReplica replica) {
         FieldAttacks attacks = replica.context.attacks();
         attacks.sample(send.message());
-        if (replica.chance(WITHHELD_PERCENT)) {
-            replica.deviated();
-        } else if (replica.chance(LATE_PERCENT)) {
+        attacks.state(replica.state());
+        if (replica.chance(LATE_PERCENT) && attacks.does("delays", send.message(), send.to())) {
             replica.deviated();
             late.add(new Late(replica.now() + replica.below((int) (LATEST_NANOS / 1_000)) * 1_000L, send));
-        } else {
-            Object other = attacks.change(
-                    send.message(),
-                    send.to(),
-                    replica.state(),
-                    replica.now(),
-                    (record, changed) -> sealed(record, changed, replica));
-            if (other instanceof Message message) {
-                replica.replace(send, message);
-            } else {
-                replica.pass(send);
-            }
+            return;
         }
+        List<Object> others = attacks.instead(send.message(), send.to(), replica.now(), sealing(replica));
+        if (others.isEmpty()) {
+            replica.deviated();
+        } else if (others.get(0) == send.message()) {
+            replica.pass(send);
+        } else {
+            others.forEach(other -> replica.replace(send, (Message) other));
+        }
+    }
+
+    private static MessageFields.Sealing sealing(ByzantineReplica replica) {
+        return (record, changed) -> sealed(record, changed, replica);
     }
 
     @Override
@@ -117,25 +120,25 @@ final class AnyField extends Behaviour {
         });
         FieldAttacks attacks = replica.context.attacks();
         if (favourite == null || replica.below(1_000) < NEW_FAVOURITE_PERMILLE) {
-            Object next = replica.chance(50) ? attacks.earlierMessage() : invented(replica);
+            Object next = replica.chance(50) ? attacks.earlierMessage(Message.class) : invented(replica);
             favourite = next instanceof PbftMessage message ? message : favourite;
             copies = replica.chance(20) ? MANY_COPIES : 0;
         }
-        for (int i = 0; favourite != null && i < copies + (replica.chance(FAVOURITE_PERCENT) ? 1 : 0); i++) {
-            replica.sendAll(favourite);
-        }
+        Message repeated = favourite;
+        int times = copies + (replica.chance(FAVOURITE_PERCENT) ? 1 : 0);
         for (int to : replica.others()) {
-            if (replica.chance(REPEATED_PERCENT) && attacks.earlierMessage() instanceof PbftMessage message) {
+            if (repeated != null && times > 0 && attacks.does("repeats", repeated, to)) {
+                Collections.nCopies(times, repeated).forEach(copy -> replica.send(to, copy));
+            }
+            if (replica.chance(REPEATED_PERCENT)
+                    && attacks.earlierMessage(Message.class) instanceof Message message
+                    && attacks.does("repeats", message, to)) {
                 replica.send(to, message);
             }
-            if (replica.chance(INVENTED_PERCENT) && invented(replica) instanceof Message message) {
-                Object other = attacks.change(
-                        message,
-                        to,
-                        replica.state(),
-                        replica.now(),
-                        (record, changed) -> sealed(record, changed, replica));
-                replica.send(to, other instanceof Message changed ? changed : message);
+            if (replica.chance(INVENTED_PERCENT)
+                    && invented(replica) instanceof Message message
+                    && attacks.does("invents", message, to)) {
+                attacks.changedOnce(message, to, sealing(replica)).forEach(other -> replica.send(to, (Message) other));
             }
         }
     }
@@ -144,8 +147,7 @@ final class AnyField extends Behaviour {
         return replica.context
                 .attacks()
                 .invented(
-                        replica.chance(SNAPSHOT_PERCENT) ? SnapshotMessage.class : PbftMessage.class,
-                        (record, changed) -> sealed(record, changed, replica));
+                        replica.chance(SNAPSHOT_PERCENT) ? SnapshotMessage.class : PbftMessage.class, sealing(replica));
     }
 
     /** Changed statements get a valid signature, and the statement about a message covers its new contents. */
@@ -155,6 +157,10 @@ final class AnyField extends Behaviour {
             // A changed statement of another member becomes one of its own: it has no other key.
             boolean signs = !changed.equals("signer") && !changed.equals("signature");
             return signs ? signer.sign(own.phase(), own.view(), own.index(), own.digest()) : own;
+        }
+        ColludingClient client = replica.context.client();
+        if (record instanceof BundleContents bundle && client != null) {
+            return bundle.sealed(client.key(), changed);
         }
         if (changed.equals("statement")) {
             return record;
@@ -175,19 +181,27 @@ final class AnyField extends Behaviour {
 
     @Override
     Changes changes(HostSetup correct, ByzantineContext context, Runnable deviated) {
-        return new FrameChanges(correct, context.attacks(), deviated);
+        FrameAttacks answers = new FrameAttacks(context.attacks(), FrameAttacks.ANSWERS, MessageFields.Sealing.NONE);
+        return new FrameChanges(correct, context.attacks(), answers, deviated);
     }
 
     /** Changes what the node sends outside the protocol. */
-    private record FrameChanges(HostSetup setup, FieldAttacks attacks, Runnable deviated) implements Changes {
-        private @Nullable Object changed(Object message, int receiver, String state) {
+    private record FrameChanges(HostSetup setup, FieldAttacks attacks, FrameAttacks answers, Runnable deviated)
+            implements Changes {
+        private long now() {
+            return setup.runtime().clock().monotonicNanos();
+        }
+
+        private List<Object> instead(Object message, int receiver) {
             attacks.sample(message);
-            Object other = attacks.change(
-                    message, receiver, state, setup.runtime().clock().monotonicNanos(), this::sealed);
-            if (other != null) {
+            return counted(attacks.instead(message, receiver, now(), this::sealed), message);
+        }
+
+        private <T> List<T> counted(List<T> sent, T correct) {
+            if (!sent.equals(List.of(correct))) {
                 deviated.run();
             }
-            return other;
+            return sent;
         }
 
         private Object sealed(Object record, String changed) {
@@ -199,30 +213,33 @@ final class AnyField extends Behaviour {
 
         @Override
         public PeerHello hello(int node, PeerHello hello) {
-            return changed(hello, node, "connecting") instanceof PeerHello other ? other : hello;
+            return (PeerHello) instead(hello, node).stream().findFirst().orElse(hello);
         }
 
         @Override
-        public Frame toNode(int node, Frame frame) {
-            if (frame.kind() != Frame.Kind.PEER) {
-                return frame;
-            }
+        public List<Frame> toNode(int node, Frame frame) {
             try {
                 SignedHeader outer = SignedHeader.parseFrom(frame.header().toArray());
                 EnvelopeHeader header = EnvelopeHeader.parseFrom(outer.getHeader());
-                if (attacks.seldom() && changed(header, node, "any") instanceof EnvelopeHeader other) {
-                    return with(outer, other, frame, frame.payload());
+                if (attacks.seldom()) {
+                    return instead(header, node).stream()
+                            .map(other -> with(outer, (EnvelopeHeader) other, frame, frame.payload()))
+                            .toList();
                 }
                 Message message = snapshotMessage(header, frame);
-                if (message != null && changed(message, node, "any") instanceof Message other) {
+                if (message == null) {
+                    return List.of(frame);
+                }
+                List<Frame> frames = new ArrayList<>();
+                for (Object one : instead(message, node)) {
+                    Message other = (Message) one;
                     EnvelopeHeader changed = header.toBuilder()
                             .setIndex(other.index())
-                            .setBody(com.google.protobuf.ByteString.copyFrom(
-                                    other.body().toArray()))
+                            .setBody(Protobuf.string(other.body()))
                             .build();
-                    return with(outer, changed, frame, other.payload());
+                    frames.add(with(outer, changed, frame, other.payload()));
                 }
-                return frame;
+                return frames;
             } catch (InvalidProtocolBufferException e) {
                 throw new IllegalStateException("an envelope that cannot be read", e);
             }
@@ -257,35 +274,8 @@ final class AnyField extends Behaviour {
         }
 
         @Override
-        public List<Frame> toClient(Frame frame) {
-            return List.of(changed(frame));
-        }
-
-        private Frame changed(Frame frame) {
-            try {
-                com.google.protobuf.Message header = clientHeader(frame);
-                if (header != null && changed(header, 0, "any") instanceof com.google.protobuf.Message other) {
-                    return new Frame(frame.kind(), frame.group(), Bytes.wrap(other.toByteArray()), frame.payload());
-                }
-                return changed(new ClientPayload(frame.joinedPayload()), 0, "any") instanceof ClientPayload other
-                        ? Frame.of(frame.kind(), frame.group(), frame.header(), other.bytes())
-                        : frame;
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("a frame for clients that cannot be read", e);
-            }
-        }
-
-        private static com.google.protobuf.@Nullable Message clientHeader(Frame frame)
-                throws InvalidProtocolBufferException {
-            byte[] header = frame.header().toArray();
-            return switch (frame.kind()) {
-                case REPLIES -> ClientWire.Replies.parseFrom(header);
-                case QUERY_REPLY -> ClientWire.QueryReply.parseFrom(header);
-                case EVENTS -> ClientWire.Events.parseFrom(header);
-                case STATUS_REPLY -> ClientWire.StatusReply.parseFrom(header);
-                case ADMIN_REPLY -> ClientWire.AdminReply.parseFrom(header);
-                default -> null;
-            };
+        public List<Frame> toClient(Bytes key, Frame frame) {
+            return counted(answers.instead(frame, key.hashCode() & 0xffff, now()), frame);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.byzantine;
 
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
+import io.concordat.simulation.ByzantineBehaviour.Scope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,6 @@ public record ByzantineContext(int messagesPerSecond, @Nullable ColludingClient 
         this(
                 messagesPerSecond,
                 client,
-                new FieldAttacks(SeededRandom.fromEntropy().nextLong()));
+                new FieldAttacks(Scope.of(SeededRandom.fromEntropy().nextLong())));
     }
 }

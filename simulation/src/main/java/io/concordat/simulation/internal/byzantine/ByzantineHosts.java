@@ -9,11 +9,13 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.simulation.ByzantineBehaviour;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
+import io.concordat.simulation.ByzantineBehaviour.Scope;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import io.concordat.simulation.internal.byzantine.ChangedTransport.Changes;
 import io.concordat.transport.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -77,25 +79,25 @@ public final class ByzantineHosts {
                         .toList();
     }
 
-    /** The fields of messages between replicas that {@link ByzantineKind#ANY_FIELD} can change. */
-    public static SortedSet<String> fields() {
-        return AnyField.fields();
-    }
-
     /** A simulated replica that behaves in all these ways. */
     public static ByzantineBehaviour behaviour(ByzantineKind... kinds) {
-        return new Simulated(List.of(kinds), new FieldAttacks(0));
+        return new Simulated(List.of(kinds), new FieldAttacks(Scope.of(0)));
     }
 
     private record Simulated(List<ByzantineKind> kinds, FieldAttacks attacks) implements ByzantineBehaviour {
         @Override
-        public ByzantineBehaviour begin(long seed) {
-            return new Simulated(kinds, new FieldAttacks(seed));
+        public ByzantineBehaviour begin(Scope scope) {
+            return new Simulated(kinds, new FieldAttacks(scope));
         }
 
         @Override
         public SortedMap<String, SortedMap<String, Long>> changedFields() {
             return attacks.counts();
+        }
+
+        @Override
+        public SortedSet<String> fields() {
+            return kinds.contains(ByzantineKind.ANY_FIELD) ? AnyField.fields() : Collections.emptySortedSet();
         }
 
         @Override

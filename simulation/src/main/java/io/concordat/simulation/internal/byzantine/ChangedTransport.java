@@ -32,18 +32,18 @@ final class ChangedTransport implements Transport {
             return correct;
         }
 
-        default Frame toNode(int node, Frame correct) {
-            return correct;
+        default List<Frame> toNode(int node, Frame correct) {
+            return List.of(correct);
         }
 
-        default List<Frame> toClient(Frame correct) {
+        default List<Frame> toClient(Bytes key, Frame correct) {
             return List.of(correct);
         }
     }
 
     @Override
     public void send(int node, Lane lane, Frame frame) {
-        correct.send(node, lane, changes.toNode(node, frame));
+        changes.toNode(node, frame).forEach(other -> correct.send(node, lane, other));
     }
 
     @Override
@@ -116,7 +116,7 @@ final class ChangedTransport implements Transport {
 
         @Override
         public void send(Frame frame) {
-            changes.toClient(frame).forEach(correct::send);
+            changes.toClient(clientKey(), frame).forEach(correct::send);
         }
 
         @Override

@@ -74,7 +74,7 @@ final class FalseState {
         Changes changes(HostSetup correct, ByzantineContext context, Runnable deviated) {
             return new Changes() {
                 @Override
-                public List<Frame> toClient(Frame frame) {
+                public List<Frame> toClient(Bytes key, Frame frame) {
                     boolean result = frame.kind() == Frame.Kind.REPLIES
                             || frame.kind() == Frame.Kind.QUERY_REPLY
                             || frame.kind() == Frame.Kind.EVENTS;
@@ -100,7 +100,7 @@ final class FalseState {
         Changes changes(HostSetup correct, ByzantineContext context, Runnable deviated) {
             return new Changes() {
                 @Override
-                public List<Frame> toClient(Frame frame) {
+                public List<Frame> toClient(Bytes key, Frame frame) {
                     deviated.run();
                     List<Frame> frames = new ArrayList<>();
                     for (int i = 0; i < SESSIONS; i++) {

@@ -1,18 +1,26 @@
 package io.concordat.simulation.internal.byzantine;
 
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.ByzantineBehaviour.Scope;
 import io.concordat.simulation.internal.byzantine.MessageFields.Field;
 import io.concordat.simulation.internal.byzantine.MessageFields.Sealing;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Chooses which fields of outgoing messages get another value. A change lasts for one message or for some seconds, and
  * goes to all receivers or to a part of them. Fields that were changed least in the present state of the sender come
  * first. One instance serves all starts of one process, so it can repeat values from before a restart. Thread-safe.
+ *
+ * <p>A sender that changes everything is soon ignored. So some seeds attack only a few kinds of messages, and some
+ * leave signatures intact (swarm testing, Groce et al. 2012).
  */
 public final class FieldAttacks {
     private static final long MILLI = 1_000_000;
@@ -34,18 +45,44 @@ public final class FieldAttacks {
 
     private static final int RARE_PERCENT = 50;
 
+    /** More than the tables of a receiver usually hold. */
+    private static final int FLOOD = 5_000;
+
+    private static final int MAX_FLOODS = 2;
+    private static final int MAX_ID_BYTES = 32;
+    private static final double FOCUS = 0.25;
+    /** After a change of these fields the sender cannot sign the message. */
+    private static final Set<String> SIGNING = Set.of("signature", "signer", "clientKey", "payloadDigest");
+
+    private final Scope scope;
     private final RandomSource random;
     /** How many messages begin a new attack. */
     private final int percent;
 
+    private final boolean focused;
+    private final boolean forges;
+    private int floods;
+    private String state = "starting";
+
     private final TreeMap<String, SortedMap<String, Long>> counts = new TreeMap<>();
     private final Map<String, List<Object>> values = new HashMap<>();
-    /** By kind: most messages are votes. */
-    private final TreeMap<String, List<Object>> messages = new TreeMap<>();
+    private final TreeMap<String, Target> targets = new TreeMap<>();
 
-    private final Map<String, Integer> changedByKind = new HashMap<>();
-    /** What is going on, by the kind of message. */
-    private final Map<String, Attack> attacks = new HashMap<>();
+    /** One kind of message. It has its own random numbers, so that it meets similar attacks when others are left out. */
+    private final class Target {
+        final RandomSource draw;
+        final boolean attacked;
+        final List<Object> earlier = new ArrayList<>();
+        int changes;
+
+        @Nullable
+        Attack running;
+
+        Target(String name) {
+            draw = new SeededRandom(scope.seed() ^ name.hashCode());
+            attacked = (draw.chance(FOCUS) || !focused) && scope.messages().test(name);
+        }
+    }
 
     /** The ways to change a value. What a way means depends on the type. */
     private enum Change {
@@ -58,22 +95,52 @@ public final class FieldAttacks {
         EMPTY,
         FLIPPED,
         /** A value that this field had before, in a message of any member. */
-        EARLIER
+        EARLIER,
+        /** Thousands of messages, each with another value. */
+        MANY,
+        /** The message is not sent. */
+        WITHHELD
     }
 
-    /**
-     * @param seed draws the same for all receivers
-     * @param receivers 0 for all; else only those whose number has this remainder
-     */
-    private record Attack(String path, Change change, long seed, int receivers, long until) {
+    /** Which receivers an attack reaches. */
+    private enum Reach {
+        ALL,
+        ODD,
+        EVEN,
+        /** All, each with a value of its own. */
+        EACH
+    }
+
+    private record Attack(String path, Change change, long seed, Reach reach, long until) {
         boolean reaches(int receiver) {
-            return receivers == 0 || receiver % 2 == receivers % 2;
+            return reach != (receiver % 2 == 0 ? Reach.ODD : Reach.EVEN);
         }
     }
 
-    FieldAttacks(long seed) {
-        this.random = new SeededRandom(seed);
+    FieldAttacks(Scope scope) {
+        this.scope = scope;
+        this.random = new SeededRandom(scope.seed());
         this.percent = SHARES_PERCENT[random.below(SHARES_PERCENT.length)];
+        this.focused = random.chance(0.4);
+        this.forges = random.chance(0.5);
+    }
+
+    /** The sender has this role from now on. */
+    synchronized void state(String role) {
+        state = role;
+    }
+
+    private Target target(Object message) {
+        return targets.computeIfAbsent(MessageFields.name(message), Target::new);
+    }
+
+    /** Whether this kind of message is attacked in this run. If so, {@code action} is written to the trace. */
+    synchronized boolean does(String action, Object message, int receiver) {
+        boolean attacked = target(message).attacked;
+        if (attacked) {
+            scope.trace().accept(() -> "to=" + receiver + " " + action + " " + MessageFields.name(message));
+        }
+        return attacked;
     }
 
     /** How often each field was changed, by the state of the sender. */
@@ -85,10 +152,10 @@ public final class FieldAttacks {
 
     /** Stores some of the messages that the process sends or receives, and their values. */
     synchronized void sample(Object message) {
-        List<Object> alike = messages.computeIfAbsent(message.getClass().getSimpleName(), kind -> new ArrayList<>());
+        List<Object> alike = target(message).earlier;
         if (alike.size() < KEPT_VALUES || random.below(100) < SAMPLED_PERCENT) {
             put(alike, message, KEPT_VALUES);
-            for (Field field : MessageFields.of(message, random, (record, changed) -> record)) {
+            for (Field field : MessageFields.of(message, random, Sealing.NONE)) {
                 if (field.value() instanceof List<?> list && !list.isEmpty()) {
                     store(field.name(), list.get(random.below(list.size())));
                 }
@@ -100,25 +167,26 @@ public final class FieldAttacks {
     }
 
     private void store(String name, Object value) {
-        put(values.computeIfAbsent(place(value, name), p -> new ArrayList<>()), value, KEPT_VALUES);
+        put(values.computeIfAbsent(pool(value, name), p -> new ArrayList<>()), value, KEPT_VALUES);
     }
 
     /** Values can replace each other when they have the same type; numbers, flags and bytes also need the same name. */
-    private static String place(Object value, String name) {
+    private static String pool(Object value, String name) {
         if (value instanceof List<?> list) {
             return "list of "
                     + (list.isEmpty() ? "nothing" : list.get(0).getClass().getName());
         }
         boolean plain = value instanceof Number || value instanceof Boolean || value instanceof Bytes;
-        return plain ? name : value.getClass().getName();
+        return value.getClass().getName() + (plain ? " " + name : "");
     }
 
-    private static String place(RecordComponent component) {
+    private static String pool(RecordComponent component) {
         Class<?> type = component.getType();
         if (component.getGenericType() instanceof ParameterizedType list) {
             return "list of " + list.getActualTypeArguments()[0].getTypeName();
         }
-        return type.isPrimitive() || type == Bytes.class ? component.getName() : type.getName();
+        boolean plain = type.isPrimitive() || type == Bytes.class;
+        return MethodType.methodType(type).wrap().returnType().getName() + (plain ? " " + component.getName() : "");
     }
 
     /** A message of any kind of {@code type}, made of earlier values; null when that is not possible. */
@@ -128,7 +196,7 @@ public final class FieldAttacks {
 
     private @Nullable Object earlier(RecordComponent component) {
         Class<?> type = component.getType();
-        List<Object> known = values.getOrDefault(place(component), List.of());
+        List<Object> known = values.getOrDefault(pool(component), List.of());
         if (!known.isEmpty()) {
             return known.get(random.below(known.size()));
         }
@@ -161,64 +229,103 @@ public final class FieldAttacks {
         return random.below(SELDOM) == 0;
     }
 
-    /** A message from earlier in the run, perhaps from before a restart; null when there is none. */
-    synchronized @Nullable Object earlierMessage() {
-        List<List<Object>> kinds = List.copyOf(messages.values());
-        List<Object> alike = kinds.isEmpty() ? List.of() : kinds.get(random.below(kinds.size()));
-        return alike.isEmpty() ? null : alike.get(random.below(alike.size()));
+    /** A message of {@code type} from earlier in the run, perhaps from before a restart; null when there is none. */
+    synchronized @Nullable Object earlierMessage(Class<?> type) {
+        // By kind: most messages are votes.
+        List<Object> kinds = targets.values().stream()
+                .flatMap(target -> target.earlier.stream().limit(1))
+                .filter(type::isInstance)
+                .toList();
+        return kinds.isEmpty() ? null : earlierLike(kinds.get(random.below(kinds.size())));
+    }
+
+    /** An earlier message of the same kind, or {@code example} when there is none. */
+    synchronized Object earlierLike(Object example) {
+        List<Object> alike = target(example).earlier;
+        return alike.isEmpty() ? example : alike.get(random.below(alike.size()));
     }
 
     /**
-     * {@code message} with one field changed; null when it is to be sent as it is.
+     * The messages to send instead of {@code message}: itself, none, or copies with one field changed.
      *
-     * @param state of the sender, for the counts
      * @param now nanoseconds
      */
-    synchronized @Nullable Object change(Object message, int receiver, String state, long now, Sealing sealing) {
-        String kind = message.getClass().getSimpleName();
-        Attack running = attacks.get(kind);
+    synchronized List<Object> instead(Object message, int receiver, long now, Sealing sealing) {
+        Target target = target(message);
+        Attack running = target.running;
         if (running == null || now - running.until > 0) {
-            attacks.remove(kind);
-            boolean rare = changedByKind.getOrDefault(kind, 0) < FEW_CHANGES;
-            if (random.below(100) >= (rare ? RARE_PERCENT : percent)) {
-                return null;
-            }
-            running = next(message, state, now);
-            attacks.put(kind, running);
+            boolean begins =
+                    target.attacked && target.draw.below(100) < (target.changes < FEW_CHANGES ? RARE_PERCENT : percent);
+            target.running = begins ? next(message, now, target.draw) : null;
         }
-        if (!running.reaches(receiver)) {
-            return null;
-        }
-        RandomSource same = new SeededRandom(running.seed);
-        for (Field field : MessageFields.of(message, same, sealing)) {
-            if (field.path().equals(running.path)) {
-                Object other = changed(field, running.change, same, sealing);
-                Object whole = other == field.value() ? null : field.change().apply(other);
-                if (whole != null && !whole.equals(message)) {
-                    changedByKind.merge(kind, 1, Integer::sum);
-                    counts.computeIfAbsent(running.path, path -> new TreeMap<>())
-                            .merge(state, 1L, Long::sum);
-                    return whole;
-                }
-            }
-        }
-        return null;
+        Attack attack = target.running;
+        return attack == null || !attack.reaches(receiver)
+                ? List.of(message)
+                : attacked(attack, message, receiver, sealing);
     }
 
-    private Attack next(Object message, String state, long now) {
-        List<Field> fields = new ArrayList<>(MessageFields.of(message, random, (record, changed) -> record));
-        Collections.rotate(fields, random.below(fields.size()));
-        Field least = fields.get(0);
-        for (Field field : fields) {
-            least = times(field, state) < times(least, state) ? field : least;
-        }
-        Change[] changes = Change.values();
-        long lasts = random.below(2) == 0 ? 0 : random.between(50, 3_000) * MILLI;
-        return new Attack(
-                least.path(), changes[random.below(changes.length)], random.nextLong(), random.below(3), now + lasts);
+    /** For a message that the adversary has invented: an attack of its own, whatever attack is running. */
+    synchronized List<Object> changedOnce(Object message, int receiver, Sealing sealing) {
+        RandomSource draw = target(message).draw;
+        return draw.chance(0.5) ? List.of(message) : attacked(next(message, 0, draw), message, receiver, sealing);
     }
 
-    private long times(Field field, String state) {
+    private List<Object> attacked(Attack attack, Object message, int receiver, Sealing sealing) {
+        Target target = target(message);
+        if (attack.change == Change.WITHHELD && does("withholds", message, receiver)) {
+            return List.of();
+        }
+        List<Object> others = apply(attack, message, receiver, sealing);
+        if (others.isEmpty()) {
+            // This change has no meaning for the field. It must not keep other attacks waiting.
+            target.running = attack.equals(target.running) ? null : target.running;
+            return List.of(message);
+        }
+        target.changes++;
+        counts.computeIfAbsent(attack.path, path -> new TreeMap<>()).merge(state, 1L, Long::sum);
+        scope.trace()
+                .accept(() -> "to=" + receiver + " changes " + attack.path + ": "
+                        + attack.change.name().toLowerCase(Locale.ROOT));
+        return others;
+    }
+
+    private List<Object> apply(Attack attack, Object message, int receiver, Sealing sealing) {
+        RandomSource draw = new SeededRandom(attack.seed + (attack.reach == Reach.EACH ? receiver : 0));
+        List<Field> fields = MessageFields.of(message, draw, sealing);
+        Field field = fields.stream()
+                .filter(f -> f.path().equals(attack.path))
+                .findFirst()
+                .orElse(null);
+        if (field == null) {
+            return List.of();
+        }
+        if (attack.change == Change.MANY) {
+            // Floods take long to simulate, and those of long messages take longest.
+            boolean affordable =
+                    focused && floods < MAX_FLOODS && fields.stream().noneMatch(f -> f.value() instanceof List);
+            List<Object> flood = affordable ? variants(field, FLOOD) : List.of();
+            floods += flood.isEmpty() ? 0 : 1;
+            return flood;
+        }
+        Object other = changed(field, attack.change, draw, sealing);
+        Object whole = other == field.value() ? null : field.change().apply(other);
+        return whole == null || whole.equals(message) ? List.of() : List.of(whole);
+    }
+
+    private Attack next(Object message, long now, RandomSource draw) {
+        List<Field> fields = new ArrayList<>(MessageFields.of(message, draw, Sealing.NONE));
+        fields.removeIf(field -> !forges && SIGNING.contains(field.name()));
+        Collections.rotate(fields, draw.below(fields.size()));
+        // Not always the one that was changed least: it may be impossible to change in this message.
+        Field field =
+                draw.chance(0.25) ? fields.get(0) : Collections.min(fields, Comparator.comparingLong(this::times));
+        Change change = Change.values()[draw.below(Change.values().length)];
+        Reach reach = Reach.values()[draw.below(Reach.values().length)];
+        long lasts = draw.chance(0.5) ? 0 : draw.between(50, 3_000) * MILLI;
+        return new Attack(field.path(), change, draw.nextLong(), reach, now + lasts);
+    }
+
+    private long times(Field field) {
         SortedMap<String, Long> states = counts.get(field.path());
         return states == null ? 0 : states.getOrDefault(state, 0L);
     }
@@ -226,18 +333,23 @@ public final class FieldAttacks {
     /** The same object when this change has no meaning for the field. */
     private @Nullable Object changed(Field field, Change change, RandomSource draw, Sealing sealing) {
         Object value = field.value();
-        if (change == Change.EARLIER) {
-            List<Object> earlier =
-                    value == null ? List.of() : values.getOrDefault(place(value, field.name()), List.of());
-            return earlier.isEmpty() ? value : earlier.get(draw.below(earlier.size()));
-        }
         if (change == Change.EMPTY && field.omittable()) {
             return null;
+        }
+        // The parts of a record are fields of their own. As a whole it can only be replaced.
+        if (change == Change.EARLIER
+                || value instanceof Bundle
+                || (value instanceof Record && !(value instanceof Hash))) {
+            List<Object> earlier =
+                    value == null ? List.of() : values.getOrDefault(pool(value, field.name()), List.of());
+            return earlier.isEmpty() ? value : earlier.get(draw.below(earlier.size()));
         }
         if (value instanceof Long number) {
             return changed(number, change, draw.below(Long.SIZE - 1), Long.MAX_VALUE);
         } else if (value instanceof Integer number) {
             return (int) changed(number, change, draw.below(Integer.SIZE - 1), Integer.MAX_VALUE);
+        } else if (value instanceof Double number) {
+            return change == Change.LARGEST ? Double.NaN : -number - 1;
         } else if (value instanceof Boolean flag) {
             return !flag;
         } else if (value instanceof Hash) {
@@ -245,7 +357,9 @@ public final class FieldAttacks {
         } else if (value instanceof Bytes bytes) {
             return changed(bytes, change, draw);
         } else if (value instanceof String text) {
-            return change == Change.EMPTY ? "" : text + "x";
+            // The texts on which a receiver acts are error codes.
+            String code = ErrorCode.values()[draw.below(ErrorCode.values().length)].name();
+            return change == Change.EMPTY ? "" : change == Change.MORE ? text + "x" : code;
         } else if (value instanceof Enum<?> constant) {
             Object[] all = constant.getDeclaringClass().getEnumConstants();
             return all[(constant.ordinal() + 1 + draw.below(all.length - 1)) % all.length];
@@ -315,12 +429,26 @@ public final class FieldAttacks {
         if (numbers.isEmpty()) {
             return Collections.nCopies(LONGEST_LIST, element);
         }
-        Field number = numbers.get(draw.below(numbers.size()));
+        return variants(numbers.get(draw.below(numbers.size())), LONGEST_LIST);
+    }
+
+    /** Messages with different values in {@code field}; none unless it is a number or an id. */
+    private static List<Object> variants(Field field, int count) {
         List<Object> all = new ArrayList<>();
-        for (int i = 1; i <= LONGEST_LIST; i++) {
-            Object variant =
-                    number.value() instanceof Long first ? number.change().apply(first + i) : null;
-            all.add(variant == null ? element : variant);
+        for (int i = 1; i <= count; i++) {
+            Object variant = null;
+            if (field.value() instanceof Long first) {
+                variant = field.change().apply(first + i);
+            } else if (field.value() instanceof Bytes id && id.length() >= 4 && id.length() <= MAX_ID_BYTES) {
+                variant = field.change()
+                        .apply(new ByteWriter(id.length())
+                                .raw(id.slice(0, id.length() - 4))
+                                .u32(i)
+                                .toBytes());
+            }
+            if (variant != null) {
+                all.add(variant);
+            }
         }
         return all;
     }

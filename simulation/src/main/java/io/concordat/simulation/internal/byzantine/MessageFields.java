@@ -4,9 +4,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
+import io.concordat.config.Limits;
+import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.transport.Frame;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -62,6 +68,8 @@ final class MessageFields {
 
     /** Makes digests and signatures fit a record in which {@code changed} has another value. */
     interface Sealing {
+        Sealing NONE = (record, changed) -> record;
+
         Object seal(Object record, String changed);
     }
 
@@ -72,10 +80,112 @@ final class MessageFields {
         }
     }
 
+    /** A frame between a client and a node. Its fields are named after the type of its header. */
+    record Framed(Frame.Kind frameKind, int frameGroup, Object header, Object payload) {}
+
+    /** Commands are only replaced as a whole: the model of the machine under test must be able to read them. */
+    private static final class Commands {
+        private final Bytes encoded;
+
+        Commands(Bytes encoded) {
+            this.encoded = encoded;
+        }
+    }
+
+    /** The fields of a bundle in the order of their encoding. A test compares the two encodings. */
+    record BundleContents(
+            Bundle.Kind kind,
+            Bytes cluster,
+            int group,
+            Bytes session,
+            Bytes clientKey,
+            long firstNumber,
+            int count,
+            long repliesAcknowledged,
+            long eventsAcknowledged,
+            Hash payloadDigest,
+            Bytes signature,
+            Object payload) {
+        private static final Bytes DOMAIN = Bytes.utf8("concordat/bundle/1\n");
+
+        static BundleContents of(Bundle bundle) {
+            return new BundleContents(
+                    bundle.kind(),
+                    bundle.cluster(),
+                    bundle.group(),
+                    bundle.session(),
+                    bundle.clientKey(),
+                    bundle.firstNumber(),
+                    bundle.count(),
+                    bundle.repliesAcknowledged(),
+                    bundle.eventsAcknowledged(),
+                    Hash.of(bundle.payload()),
+                    bundle.signature(),
+                    bundle.kind() == Bundle.Kind.COMMANDS ? new Commands(bundle.payload()) : bundle.payload());
+        }
+
+        /** Makes key, digest and signature those of {@code client}, except the one that was {@code changed}. */
+        BundleContents sealed(Signer client, String changed) {
+            Bytes key = changed.equals("clientKey") ? clientKey : client.publicKey();
+            Hash digest = changed.equals("payloadDigest") ? payloadDigest : Hash.of(content());
+            return changed.equals("signature")
+                    ? this
+                    : new BundleContents(
+                            kind,
+                            cluster,
+                            group,
+                            session,
+                            key,
+                            firstNumber,
+                            count,
+                            repliesAcknowledged,
+                            eventsAcknowledged,
+                            digest,
+                            client.sign(Bytes.concat(DOMAIN, header(key, digest))),
+                            payload);
+        }
+
+        private Bytes content() {
+            return payload instanceof Commands commands ? commands.encoded : (Bytes) payload;
+        }
+
+        private Bytes header(Bytes key, Hash digest) {
+            return new ByteWriter(256)
+                    .u8(1)
+                    .u8(kind.ordinal())
+                    .raw(cluster)
+                    .u32(group)
+                    .raw(session)
+                    .raw(key)
+                    .u64(firstNumber)
+                    .u32(count)
+                    .u64(repliesAcknowledged)
+                    .u64(eventsAcknowledged)
+                    .u32(content().length())
+                    .raw(digest.bytes())
+                    .toBytes();
+        }
+
+        Bytes encoded() {
+            return new ByteWriter(256)
+                    .sized(header(clientKey, payloadDigest))
+                    .sized(signature)
+                    .sized(content())
+                    .toBytes();
+        }
+    }
+
+    /** The name of a message, with which the paths of its fields begin. */
+    static String name(Object message) {
+        return (message instanceof Framed framed ? framed.header : message)
+                .getClass()
+                .getSimpleName();
+    }
+
     /** {@code random} chooses one element of each list. */
     static List<Field> of(Object message, RandomSource random, Sealing sealing) {
         MessageFields fields = new MessageFields(random, sealing);
-        fields.descend(message.getClass().getSimpleName(), message, changed -> changed);
+        fields.descend(name(message), message, changed -> changed);
         return fields.found;
     }
 
@@ -84,6 +194,14 @@ final class MessageFields {
             BatchContents contents =
                     new BatchContents(batch.index(), batch.proposedNanos(), batch.wallMillis(), batch.bundles());
             record(path, contents, other -> rebuild.apply(((BatchContents) other).batch()));
+        } else if (value instanceof Bundle bundle) {
+            record(path, BundleContents.of(bundle), other -> {
+                try {
+                    return rebuild.apply(Bundle.decode(((BundleContents) other).encoded(), Limits.DEFAULTS));
+                } catch (MalformedException e) {
+                    return null;
+                }
+            });
         } else if (value instanceof com.google.protobuf.Message message) {
             protobuf(path, message, rebuild);
         } else if (value instanceof List<?> list && !list.isEmpty()) {
@@ -110,6 +228,10 @@ final class MessageFields {
                 Object built = shape.build(changed);
                 return built == null ? null : rebuild.apply(sealing.seal(built, name));
             };
+            if (value instanceof Framed && name.equals("header")) {
+                descend(path, values[i], change);
+                continue;
+            }
             Type elements = shape.components[i].getGenericType() instanceof ParameterizedType list
                     ? list.getActualTypeArguments()[0]
                     : null;
@@ -120,19 +242,18 @@ final class MessageFields {
 
     private void protobuf(String path, com.google.protobuf.Message message, UnaryOperator<@Nullable Object> rebuild) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (!field.isRepeated()) {
-                Object value = message.getField(field);
-                found.add(new Field(
-                        path + "." + field.getName(),
-                        false,
-                        null,
-                        value instanceof ByteString bytes ? Bytes.wrap(bytes.toByteArray()) : value,
-                        other -> rebuild.apply(message.toBuilder()
-                                .setField(
-                                        field,
-                                        other instanceof Bytes bytes ? ByteString.copyFrom(bytes.toArray()) : other)
-                                .build())));
+            Object value = message.getField(field);
+            if (value instanceof ByteString bytes) {
+                value = Protobuf.bytes(bytes);
+            } else if (field.isMapField() && message.getRepeatedFieldCount(field) == 0) {
+                // An empty map would have no key and no value to change.
+                value = List.of(message.toBuilder().newBuilderForField(field).build());
             }
+            UnaryOperator<@Nullable Object> change = other -> rebuild.apply(message.toBuilder()
+                    .setField(field, other instanceof Bytes bytes ? Protobuf.string(bytes) : other)
+                    .build());
+            found.add(new Field(path + "." + field.getName(), false, null, value, change));
+            descend(path + "." + field.getName(), value, change);
         }
     }
 
@@ -176,7 +297,8 @@ final class MessageFields {
         if (type instanceof ParameterizedType list) {
             collect(path, list.getActualTypeArguments()[0], paths);
         } else if (type instanceof Class<?> known && known != Hash.class) {
-            Class<?> described = known == Batch.class ? BatchContents.class : known;
+            Class<?> described =
+                    known == Batch.class ? BatchContents.class : known == Bundle.class ? BundleContents.class : known;
             if (described.isRecord()) {
                 for (RecordComponent component : described.getRecordComponents()) {
                     paths.add(path + "." + component.getName());

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** What clients may rely on: the order, the meaning and the uniqueness of their operations, and their events. */
@@ -34,7 +33,7 @@ public final class ClientInvariants {
 
     private final Set<Bytes> ended = new HashSet<>();
     private final TreeMap<Integer, Set<Bytes>> endedBy = new TreeMap<>();
-    private final TreeSet<Bytes> orphaned = new TreeSet<>();
+    private final TreeMap<Bytes, Long> orphaned = new TreeMap<>();
 
     private record Emitted(Bytes event, long clusterNanos) {}
 
@@ -131,9 +130,9 @@ public final class ClientInvariants {
     }
 
     /** The client of this session has died. The session, with all its locks, must end with its lifetime. */
-    public void orphaned(Bytes session) {
+    public void orphaned(Bytes session, long timeToLiveNanos) {
         if (!ended.contains(session)) {
-            orphaned.add(session);
+            orphaned.put(session, timeToLiveNanos);
         }
     }
 
@@ -147,9 +146,25 @@ public final class ClientInvariants {
         orphaned.remove(session);
     }
 
-    /** Sessions of dead clients that have not ended. */
-    public Set<Bytes> orphans() {
-        return Collections.unmodifiableSet(orphaned);
+    /** Sessions of dead clients that have not ended, with their times to live. */
+    public Map<Bytes, Long> orphans() {
+        return Collections.unmodifiableMap(orphaned);
+    }
+
+    /** How many events of a session its client has not received; 0 when the session has ended. */
+    public long undelivered(Bytes session) {
+        return ended.contains(session)
+                ? 0
+                : emitted.getOrDefault(session, List.of()).size() - delivered.getOrDefault(session, 0L);
+    }
+
+    /** A client repeats a read until its timeout, so no single node can make it give up earlier. */
+    public void readEnded(Outcome outcome, long nanos, long timeoutNanos) {
+        checks.require(
+                !(outcome instanceof Outcome.Unknown) || nanos >= timeoutNanos,
+                "read-waits-for-answer",
+                () -> "a read with a timeout of " + timeoutNanos / 1_000_000 + " ms ends after " + nanos / 1_000_000
+                        + " ms with " + outcome);
     }
 
     /** The state machine starts again at that cluster time, -1 for the beginning. */

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.invariants;
 
+import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -68,6 +69,14 @@ public final class ExecutionInvariants {
 
     public long applied(int node) {
         return applied.getOrDefault(node, 0L);
+    }
+
+    /** Frames and the heap are only large enough for batches within the limit, whichever leader cuts them. */
+    public void fits(Batch batch, int maxSize) {
+        checks.require(
+                batch.size() <= maxSize,
+                "batch-within-limit",
+                () -> "batch " + batch.index() + " has " + batch.size() + " bytes, at most " + maxSize);
     }
 
     /** Validity: an enrolled client has signed everything that is executed. */
@@ -158,6 +167,19 @@ public final class ExecutionInvariants {
                 "cluster-time-monotone",
                 () -> "node " + node + " is at " + clusterNanos + " after " + before);
         clusterTimes.put(node, clusterNanos);
+    }
+
+    /** The latest cluster time at which a replica has called its state machine. */
+    public long clusterTime() {
+        return clusterTimes.values().stream().max(Long::compare).orElse(0L);
+    }
+
+    /** Under one correct leader and without faults, cluster time stays at most one surplus behind real time. */
+    public void advanced(long clusterNanos, long realNanos) {
+        checks.require(
+                clusterNanos >= realNanos / PACE - ClusterTime.SURPLUS_NANOS,
+                "cluster-time-advances",
+                () -> "cluster time has advanced by " + clusterNanos + " ns in " + realNanos + " ns");
     }
 
     /** Timers never fire before their deadline. */

@@ -13,6 +13,7 @@ public final class Invariants {
     public final ReplicationInvariants replication;
     public final ExecutionInvariants execution;
     public final ClientInvariants clients;
+    public final LockHolders locks;
 
     /** {@code clientKeys}: the enrolled clients, whose signatures {@code verifier} checks. */
     public Invariants(int nodes, LongSupplier now, PromiseRules promises, Workload.Model model, ClientKeys clientKeys) {
@@ -20,6 +21,7 @@ public final class Invariants {
         replication = new ReplicationInvariants(checks, nodes, promises);
         execution = new ExecutionInvariants(checks, now, clientKeys);
         clients = new ClientInvariants(checks, model);
+        locks = new LockHolders(checks);
     }
 
     /** The keys of all enrolled clients, and what checks their signatures. */

@@ -267,4 +267,12 @@ public final class ReplicationInvariants {
                 () -> "it took " + found + " changes of the primary to serve again, more than " + most + ": from view "
                         + calmView + " to " + views);
     }
+
+    /** A replica never casts a vote against a decision in its own log. {@code decided} is null while there is none. */
+    public void votes(int node, long index, Hash digest, @Nullable Hash decided) {
+        checks.require(
+                decided == null || decided.equals(digest),
+                "votes-follow-log",
+                () -> "node " + node + " votes for " + digest + " at " + index + ", where its log has " + decided);
+    }
 }

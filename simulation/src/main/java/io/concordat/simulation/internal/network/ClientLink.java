@@ -125,7 +125,7 @@ final class ClientLink {
 
         @Override
         public boolean admin() {
-            return true; // The fault injector uses ordinary clients to transfer the leadership.
+            return network.administers(client.machine);
         }
 
         @Override

@@ -35,6 +35,7 @@ public final class SimulatedNetwork {
     private final @Nullable NodeEndpoint[] listening;
     private final List<PeerConnection> connections = new ArrayList<>();
     private final List<ClientLink> clientLinks = new ArrayList<>();
+    private int ordinaryClient;
     private NetworkObserver observer = (from, to, frame) -> {};
 
     /** Nodes are numbered from 1 to {@code nodes}; client machines follow. */
@@ -76,6 +77,15 @@ public final class SimulatedNetwork {
     /** {@code clientKey}: the client proves that it holds this key when it connects. */
     public ClientDialer dialer(int machine, Incarnation incarnation, Bytes clientKey) {
         return new SimulatedDialer(machine, incarnation, clientKey);
+    }
+
+    /** All other clients are administrators: the fault injector uses them as operators. */
+    public void denyAdministration(int machine) {
+        ordinaryClient = machine;
+    }
+
+    boolean administers(int machine) {
+        return machine != ordinaryClient;
     }
 
     private void closeClients(Predicate<ClientLink> which, String reason) {

@@ -13,6 +13,7 @@ import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.Signatures;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.SimulationReport;
+import io.concordat.simulation.internal.byzantine.MessageFields.BundleContents;
 import io.concordat.simulation.internal.byzantine.MessageFields.Field;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,7 @@ class AnyFieldTest {
         Bundle.Identity client =
                 new Bundle.Identity(Bytes.wrap(new byte[16]), 3, Bytes.wrap(new byte[16]), key.publicKey());
         Bundle correct = Bundle.commands(client, 5, List.of(Bytes.utf8("one"), Bytes.utf8("two")), 4, 2, key::sign);
-        assertThat(HostileDialer.encodedAgain(correct, key)).isEqualTo(correct.encoded());
+        assertThat(BundleContents.of(correct).sealed(key, "count").encoded()).isEqualTo(correct.encoded());
     }
 
     @Test
