@@ -323,7 +323,10 @@ final class ReplicaMonitor implements DiskImage.Listener {
             if (correct()) {
                 byzantine.executed();
                 invariants.execution.fits(entry.batch(), maxBatch);
-                entry.batch().bundles().forEach(bundle -> invariants.execution.proposed(index, bundle));
+                // A client may repeat its own request at will: that costs no more than a new one.
+                entry.batch().bundles().stream()
+                        .filter(bundle -> !byzantine.hostile(bundle.clientKey()))
+                        .forEach(bundle -> invariants.execution.proposed(index, bundle));
                 invariants.execution.paced(index, entry.batch().proposedNanos());
             }
             entry.batch().bundles().forEach(bundle -> invariants.execution.signed(node, index, bundle));

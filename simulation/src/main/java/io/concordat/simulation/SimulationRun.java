@@ -130,9 +130,11 @@ final class SimulationRun {
         void settle() {
             long[] pending = new long[nodes.size()];
             Arrays.fill(pending, -1);
+            // A Byzantine primary may ignore one backup for ever: that one cannot replace it alone.
             await(
                     "accounts-empty",
-                    () -> all(pending, 0, clients.get(0)::pendingBytes),
+                    () -> cluster.nodes.stream().anyMatch(n -> n.monitor.leads() && !nodes.contains(n))
+                            || all(pending, 0, clients.get(0)::pendingBytes),
                     () -> "bytes still held for clients: " + Arrays.toString(pending));
             long[] indexes = new long[nodes.size()];
             Arrays.fill(indexes, -1);

@@ -1,6 +1,7 @@
 package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.Simulation.Shrunk;
@@ -36,5 +37,15 @@ class FailingSeedTest {
                 .as("no promise is durable, without any fault")
                 .isEmpty();
         assertThat(smallest.time()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void attacksThatAFailureDoesNotNeedAreLeftOutAndTheErrorSaysHowToReplayIt() {
+        SimulationReport report =
+                simulation.sync(false).hostileClient(true).seeds(3, 3).run();
+
+        assertThatThrownBy(report::orThrow)
+                .hasMessageContainingAll(
+                        "its last messages", "then promise-auditor", ".onlyFaults(Set.of()).onlyMessages(Set.of())");
     }
 }

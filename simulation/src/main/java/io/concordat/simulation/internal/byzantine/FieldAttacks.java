@@ -191,10 +191,10 @@ public final class FieldAttacks {
 
     /** A message of any kind of {@code type}, made of earlier values; null when that is not possible. */
     synchronized @Nullable Object invented(Class<?> type, Sealing sealing) {
-        return MessageFields.invented(type, random, this::earlier, sealing);
+        return MessageFields.invented(type, random, component -> earlier(component, sealing), sealing);
     }
 
-    private @Nullable Object earlier(RecordComponent component) {
+    private @Nullable Object earlier(RecordComponent component, Sealing sealing) {
         Class<?> type = component.getType();
         List<Object> known = values.getOrDefault(pool(component), List.of());
         if (!known.isEmpty()) {
@@ -209,7 +209,13 @@ public final class FieldAttacks {
         } else if (type == Bytes.class) {
             return Bytes.wrap(new byte[1 + random.below(100)]);
         }
-        return type == Hash.class ? Hash.of(Bytes.EMPTY) : null;
+        if (type == Hash.class) {
+            return Hash.of(Bytes.EMPTY);
+        } else if (component.getGenericType() instanceof ParameterizedType list) {
+            Object element = invented((Class<?>) list.getActualTypeArguments()[0], sealing);
+            return element == null ? null : List.of(element);
+        }
+        return invented(type, sealing);
     }
 
     private <T> void put(List<T> kept, T next, int most) {
@@ -342,7 +348,9 @@ public final class FieldAttacks {
                 || (value instanceof Record && !(value instanceof Hash))) {
             List<Object> earlier =
                     value == null ? List.of() : values.getOrDefault(pool(value, field.name()), List.of());
-            return earlier.isEmpty() ? value : earlier.get(draw.below(earlier.size()));
+            Object other = earlier.isEmpty() ? null : earlier.get(draw.below(earlier.size()));
+            other = other == null && value != null ? invented(value.getClass(), sealing) : other;
+            return other == null ? value : other;
         }
         if (value instanceof Long number) {
             return changed(number, change, draw.below(Long.SIZE - 1), Long.MAX_VALUE);

@@ -89,23 +89,19 @@ final class FrameAttacks {
         delayed.removeIf(one -> one.receiver == receiver && now - one.until >= 0 && frames.add(one.frame));
         Framed message = read(correct);
         attacks.sample(message);
-        List<Framed> messages = new ArrayList<>();
+        List<Object> messages = new ArrayList<>();
         if (attacks.seldom()) {
             Framed example = examples.get(attacks.below(examples.size()));
             if (attacks.does("adds", example, receiver)) {
-                messages.add((Framed) attacks.earlierLike(example));
+                messages.addAll(attacks.changedOnce(attacks.earlierLike(example), receiver, sealing));
             }
         }
         if (attacks.seldom() && attacks.does("delays", message, receiver)) {
             delayed.add(new Delayed(now + attacks.below(MAX_DELAY_MILLIS) * 1_000_000L, receiver, correct));
         } else {
-            messages.add(message);
+            messages.addAll(attacks.instead(message, receiver, now, sealing));
         }
-        for (Framed one : messages) {
-            for (Object other : attacks.instead(one, receiver, now, sealing)) {
-                frames.add(other == message ? correct : write((Framed) other));
-            }
-        }
+        messages.forEach(one -> frames.add(one == message ? correct : write((Framed) one)));
         return frames;
     }
 

@@ -270,6 +270,9 @@ final class MessageFields {
         while (chosen.isSealed()) {
             chosen = chosen.getPermittedSubclasses()[random.below(chosen.getPermittedSubclasses().length)];
         }
+        if (!chosen.isRecord() || chosen == Batch.class) {
+            return null;
+        }
         Shape shape = SHAPES.get(chosen);
         @Nullable Object[] contents = new Object[shape.components.length];
         for (int i = 0; i < contents.length; i++) {

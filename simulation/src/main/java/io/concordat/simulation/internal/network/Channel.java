@@ -16,12 +16,15 @@ final class Channel {
     /** With a longer backlog, the buffers of a slow link are full and frames are dropped. */
     private static final long MOST_BACKLOG_NANOS = 3_000_000_000L;
 
+    private static final long RETRANSMIT_NANOS = 200_000_000;
+
     private final VirtualTime time;
     private final RandomSource random;
     private final SimulatedLink link;
     private final End end;
     private final int maxBytes;
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Frame> unsent = new ArrayDeque<>();
     private long earliest;
     private long busyUntil;
     private long bytesInFlight;
@@ -46,6 +49,29 @@ final class Channel {
 
     /** False when the frame was dropped because too many bytes are in flight. */
     boolean send(Frame frame, boolean lossy) {
+        if (!lossy && !closed && (link.faults().cut || !unsent.isEmpty())) {
+            if (unsent.isEmpty()) {
+                time.after(RETRANSMIT_NANOS, null, Activity.CONNECT, this::retransmit);
+            }
+            return unsent.add(frame);
+        }
+        return transmit(frame, lossy);
+    }
+
+    /** As TCP does: a connection that outlasts a partition has no gap. */
+    private void retransmit() {
+        if (link.faults().cut && !closed) {
+            time.after(RETRANSMIT_NANOS, null, Activity.CONNECT, this::retransmit);
+            return;
+        }
+        while (!unsent.isEmpty()) {
+            if (!transmit(unsent.remove(), false)) {
+                end.damaged.run();
+            }
+        }
+    }
+
+    private boolean transmit(Frame frame, boolean lossy) {
         if (closed || link.faults().cut || (lossy && random.chance(link.faults().loss))) {
             return true;
         }

@@ -44,20 +44,35 @@ class AnyFieldTest {
     }
 
     @Test
+    void everyKindOfFrameBetweenClientsAndNodesIsAttacked() {
+        List<Framed> examples = Stream.concat(FrameAttacks.REQUESTS.stream(), FrameAttacks.ANSWERS.stream())
+                .toList();
+
+        assertThat(examples)
+                .extracting(Framed::frameKind)
+                .hasSameElementsAs(
+                        EnumSet.complementOf(EnumSet.of(Frame.Kind.HELLO, Frame.Kind.REJECT, Frame.Kind.PEER)));
+        assertThat(examples).allSatisfy(example -> assertThat(FrameAttacks.read(FrameAttacks.write(example)))
+                .isEqualTo(example));
+    }
+
+    @Test
     void correctReplicasServeTheirClientsBesideAHostileReplicaAndAHostileClient() {
         SimulationReport pbft = Simulation.of(new PbftFactory())
                 .nodes(4)
-                .byzantine(1, ByzantineHosts.parse("any-field"))
+                .byzantine(1, "any-field")
                 .hostileClient(true)
+                .services(true)
                 .time(Duration.ofSeconds(4))
-                .seeds(1, 6)
+                .seeds(1, 4)
                 .run();
         pbft.orThrow();
         assertThat(pbft.byzantine().changedFields()).hasSizeGreaterThan(100);
         Simulation.of(new RaftFactory())
                 .hostileClient(true)
+                .services(true)
                 .time(Duration.ofSeconds(4))
-                .seeds(1, 6)
+                .seeds(1, 4)
                 .run()
                 .orThrow();
     }

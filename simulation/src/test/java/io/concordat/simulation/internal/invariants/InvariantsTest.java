@@ -58,6 +58,52 @@ class InvariantsTest {
     }
 
     @Test
+    void aVoteAgainstTheOwnLog() {
+        replication.votes(1, 7, A, null);
+        replication.votes(1, 7, A, A);
+        kept();
+        replication.votes(1, 7, B, A);
+        broken("votes-follow-log");
+    }
+
+    @Test
+    void aClusterTimeThatFallsBehind() {
+        execution.advanced(9 * SECOND + SECOND / 2, 10 * SECOND);
+        kept();
+        execution.advanced(8 * SECOND, 10 * SECOND);
+        broken("cluster-time-advances");
+    }
+
+    @Test
+    void aBatchAboveTheLimit() {
+        Batch batch = Batch.of(1, 0, 0, List.of());
+        execution.fits(batch, batch.size());
+        kept();
+        execution.fits(batch, batch.size() - 1);
+        broken("batch-within-limit");
+    }
+
+    @Test
+    void aReadThatGivesUpEarly() {
+        clients.readEnded(new Outcome.Unknown("no answer"), SECOND, SECOND);
+        kept();
+        clients.readEnded(new Outcome.Unknown("no answer"), SECOND / 2, SECOND);
+        broken("read-waits-for-answer");
+    }
+
+    @Test
+    void aLeaseThatBecomesValidAgainWhileAnotherOwnerHoldsTheLock() {
+        LockHolders locks = new LockHolders(checks);
+        locks.acquired(new LockHolders.Hold("x", "ann", false, 1, () -> now > 0));
+        locks.acquired(new LockHolders.Hold("x", "ben", true, 2, () -> true));
+        locks.acquired(new LockHolders.Hold("y", "ann", false, 3, () -> true));
+        kept();
+        now++;
+        locks.check();
+        broken("one-lock-holder");
+    }
+
+    @Test
     void evidenceAgainstACorrectMember() {
         replication.evidence(1, 2, "sends another content of entry 3 of term 1");
         broken("no-false-evidence");
