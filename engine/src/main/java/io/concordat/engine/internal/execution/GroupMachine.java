@@ -30,6 +30,8 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,9 @@ public final class GroupMachine {
     private static final int MOST_AT_ONE_DEADLINE = 10_000;
 
     private static final long EXPIRE_AGAIN_NANOS = 1_000_000_000;
+
+    /** Results of a batch are handed over early beyond this size: small requests can have large results. */
+    private static final int HELD_BYTES = 1 << 20;
 
     private final MerkleState state;
     private final Sessions sessions;
@@ -124,12 +129,22 @@ public final class GroupMachine {
         }
     }
 
+    /** Executes the next batch and returns all its results at once, whatever their size. Not for replicas. */
+    public Applied apply(LogEntry entry) {
+        List<BundleResult> all = new ArrayList<>();
+        Applied done = apply(entry, query -> true, all::add);
+        all.addAll(done.results());
+        return new Applied(done.index(), done.effectiveNanos(), all, done.events());
+    }
+
     /**
      * Executes the next batch.
      *
+     * @param awaited whether the answer to a query is needed here; other queries are skipped
+     * @param early gets the results so far, in order, whenever they exceed {@link #HELD_BYTES}
      * @throws ApplyFailedException when the user's machine throws and cannot be rolled back: the replica must stop
      */
-    public Applied apply(LogEntry entry) {
+    public Applied apply(LogEntry entry, Predicate<Bundle> awaited, Consumer<BundleResult> early) {
         Batch batch = entry.batch();
         Invariant.check(!broken, "a batch was applied after an earlier one had failed");
         Invariant.check(
@@ -147,7 +162,7 @@ public final class GroupMachine {
             membership = next;
             state.put(GroupFacts.CONFIGURATION_KEY, next.encode());
         }
-        List<BundleResult> results = new ArrayList<>(batch.bundles().size());
+        HeldResults results = new HeldResults(batch.bundles().size(), early);
         for (Bundle bundle : batch.bundles()) {
             if (bundle.kind() != Bundle.Kind.QUERY) {
                 results.add(bundles.run(bundle, batch.index(), now));
@@ -166,11 +181,11 @@ public final class GroupMachine {
             user.takeChanges(list -> feed.applied(new Changes(batch.index(), now, list)));
         }
         for (Bundle bundle : batch.bundles()) {
-            if (bundle.kind() == Bundle.Kind.QUERY) {
+            if (bundle.kind() == Bundle.Kind.QUERY && awaited.test(bundle)) {
                 results.add(answer(bundle));
             }
         }
-        return new Applied(batch.index(), now, results, events);
+        return new Applied(batch.index(), now, results.held, events);
     }
 
     /** From the state after the whole batch. */
@@ -350,8 +365,30 @@ public final class GroupMachine {
      * The results of one batch.
      *
      * @param effectiveNanos cluster time at which its commands were executed
-     * @param results one per bundle, in the batch's order
+     * @param results those that were not handed over early, in the batch's order, queries last
      * @param events by session id, for sessions that are open after the batch
      */
     public record Applied(long index, long effectiveNanos, List<BundleResult> results, List<SessionEvents> events) {}
+
+    /** The results of a batch that have not been handed over yet. */
+    private static final class HeldResults {
+        private final List<BundleResult> held;
+        private final Consumer<BundleResult> early;
+        private long bytes;
+
+        HeldResults(int expected, Consumer<BundleResult> early) {
+            this.held = new ArrayList<>(expected);
+            this.early = early;
+        }
+
+        void add(BundleResult result) {
+            held.add(result);
+            bytes += result.results().length();
+            if (bytes > HELD_BYTES) {
+                held.forEach(early);
+                held.clear();
+                bytes = 0;
+            }
+        }
+    }
 }

@@ -259,15 +259,16 @@ final class Applier {
     }
 
     private void applyOne(LogEntry entry) {
-        Applied done = machine().apply(entry);
-        batches.increment();
-        for (BundleResult result : done.results()) {
+        Consumer<BundleResult> deliver = result -> {
             if (result.error() == null) {
                 commands.add(result.count());
             }
-            runs.executed(result, done.index());
-            reply(result, done.index());
-        }
+            runs.executed(result, entry.index());
+            reply(result, entry.index());
+        };
+        Applied done = machine().apply(entry, query -> routes.of(SessionKey.of(query)) != null, deliver);
+        batches.increment();
+        done.results().forEach(deliver);
         if (sendsEvents()) {
             done.events().forEach(this::send);
         }

@@ -85,9 +85,9 @@ abstract class ClientTraffic {
         node.emit(node.main(), apply(ready.toArray(LogEntry[]::new)));
     }
 
-    /** Others have brought {@code bundle} to agreement; executed with what waits. */
-    void agree(Bundle bundle) throws Exception {
-        last = ContractNode.entry(ContractNode.MAIN, last, 1, List.of(bundle));
+    /** Others have brought {@code bundles} to agreement; executed with what waits. */
+    void agree(Bundle... bundles) throws Exception {
+        last = ContractNode.entry(ContractNode.MAIN, last, 1, List.of(bundles));
         ioSeq++;
         node.emit(node.main(), ContractNode.write(ioSeq, last));
         commit();

@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Node 1 of three, with two groups, a scripted protocol in each, and everything around it in a test's hand. */
 public final class ContractNode {
@@ -256,6 +257,7 @@ public final class ContractNode {
     /** Answers a command with itself in capitals and a query with the number of commands so far. */
     static final class Echo implements StateMachine {
         private final List<String> seen = Collections.synchronizedList(new ArrayList<>());
+        final AtomicInteger largeAnswers = new AtomicInteger();
         private volatile long deadline = Long.MAX_VALUE;
 
         List<String> seen() {
@@ -281,7 +283,9 @@ public final class ContractNode {
                 command.emit(command.session(), Bytes.utf8("told"));
             }
             seen.add(text);
-            return Bytes.utf8(text.toUpperCase(java.util.Locale.ROOT));
+            return text.equals("large")
+                    ? Bytes.wrap(new byte[200 << 10])
+                    : Bytes.utf8(text.toUpperCase(java.util.Locale.ROOT));
         }
 
         @Override
@@ -298,6 +302,10 @@ public final class ContractNode {
         public Bytes query(Query query) {
             if (query.bytes().equals(Bytes.utf8("explode"))) {
                 throw new StackOverflowError("told to");
+            }
+            if (query.bytes().equals(Bytes.utf8("large"))) {
+                largeAnswers.incrementAndGet();
+                return Bytes.wrap(new byte[200 << 10]);
             }
             return Bytes.utf8(seen.size() + " at " + query.index());
         }

@@ -1,0 +1,61 @@
+package io.concordat.engine.internal.replica;
+
+import static io.concordat.engine.internal.replica.ContractNode.CLIENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
+import io.concordat.transport.Frame;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.IntSupplier;
+import org.junit.jupiter.api.Test;
+
+/** Small requests of one client must not take much memory of a node, or the places of other clients. */
+class ClientFootprintTest extends ClientTraffic {
+    private static final Bundle LARGE = Bundle.query(ContractNode.identity(CLIENT), Bytes.utf8("large"), CLIENT::sign);
+
+    /** Executes one batch; returns the value of {@code progress} at each reply. */
+    private List<Integer> atEachReply(List<Bundle> batch, IntSupplier progress) throws Exception {
+        List<Integer> values = new ArrayList<>();
+        FakeClient watching = new FakeClient(CLIENT) {
+            @Override
+            public void send(Frame frame) {
+                values.add(progress.getAsInt());
+            }
+        };
+        lead();
+        node.submit(watching, ContractNode.open(CLIENT));
+        commit();
+        values.clear();
+        agree(batch.toArray(Bundle[]::new));
+        return values;
+    }
+
+    @Test
+    void largeAnswersAreSentBeforeTheRestOfTheBatchIsAnswered() throws Exception {
+        List<Integer> computed = atEachReply(Collections.nCopies(40, LARGE), node.machine.largeAnswers::get);
+        assertThat(computed).hasSize(40);
+        for (int sent = 0; sent < 40; sent++) {
+            assertThat(computed.get(sent) - sent).isLessThan(8);
+        }
+    }
+
+    @Test
+    void copiesOfCachedRepliesAreSentBeforeTheRestOfTheBatchIsExecuted() throws Exception {
+        List<Bundle> batch = new ArrayList<>(Collections.nCopies(40, ContractNode.commands(CLIENT, 1, "large")));
+        batch.add(ContractNode.commands(CLIENT, 2, "last"));
+        assertThat(atEachReply(batch, () -> node.machine.seen().size()))
+                .hasSize(41)
+                .startsWith(1)
+                .endsWith(2);
+    }
+
+    @Test
+    void aQueryWithoutAConnectionIsNotComputed() throws Exception {
+        lead();
+        agree(LARGE);
+        assertThat(node.machine.largeAnswers).hasValue(0);
+    }
+}
