@@ -200,7 +200,7 @@ final class BundleExecution {
         ByteWriter hashes = new ByteWriter(commands.size() * ReplyGroup.HASH_LENGTH + Hash.LENGTH);
         ByteWriter results = new ByteWriter(commands.size() * 24);
         Limits limits = sessions.limits();
-        long room = limits.sessionReplyBytes() - session.replyBytes;
+        long room = sessions.replyRoom(session);
         int done = 0;
         for (Bytes command : commands) {
             // A session that acknowledges neither replies nor events must not fill the state.

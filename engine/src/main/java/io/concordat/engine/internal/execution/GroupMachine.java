@@ -70,12 +70,13 @@ public final class GroupMachine {
             GroupContext context, Limits limits, Settings settings, Supplier<StateMachine> machines, MerkleState state)
             throws MalformedException {
         this.state = state;
-        this.sessions = new Sessions(state, limits);
+        StateQuota quota = new StateQuota(state, StateQuota.Bounds.of(settings));
+        this.sessions = new Sessions(state, limits, quota);
         this.facts = GroupFacts.read(state);
         Bytes configuration = state.get(GroupFacts.CONFIGURATION_KEY);
         this.membership = configuration == null ? null : Membership.decode(configuration);
         this.execution = new CurrentCommand(sessions);
-        this.user = new UserMachine(machines, state, execution, new StateQuota(state, StateQuota.Bounds.of(settings)));
+        this.user = new UserMachine(machines, state, execution, quota);
         this.bundles = new BundleExecution(context, sessions, user);
         state.writable(false);
     }

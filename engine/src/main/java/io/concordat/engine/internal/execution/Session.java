@@ -43,6 +43,8 @@ final class Session {
     long replyBytes;
     long eventBytes;
     boolean dirty;
+    /** Shared with the other sessions of its key, once {@link Sessions} has added it. */
+    KeyUse use = new KeyUse();
 
     Session(Bytes id, Bytes clientKey, long timeToLiveNanos, long openedAt) {
         this.id = id.compact();
@@ -108,11 +110,13 @@ final class Session {
     void keep(ReplyGroup group) {
         replies.put(group.firstNumber(), group);
         replyBytes += group.encoded().length() + ENTRY_OVERHEAD;
+        use.replyBytes += KeyUse.cost(group.encoded());
     }
 
     void drop(ReplyGroup group) {
         replies.remove(group.firstNumber());
         replyBytes -= group.encoded().length() + ENTRY_OVERHEAD;
+        use.replyBytes -= KeyUse.cost(group.encoded());
     }
 
     /** The group that holds an executed and not yet acknowledged number. */
@@ -125,12 +129,14 @@ final class Session {
     void keepEvent(long number, Bytes event) {
         events.put(number, event);
         eventBytes += cost(event);
+        use.eventBytes += KeyUse.cost(event);
     }
 
     void dropEvent(long number) {
         Bytes event = events.remove(number);
         if (event != null) {
             eventBytes -= cost(event);
+            use.eventBytes -= KeyUse.cost(event);
         }
     }
 
@@ -209,6 +215,26 @@ final class Session {
             if (!failed.isEmpty()) {
                 throw new MalformedException("restored state: " + failed.get(0).getMessage(), failed.get(0));
             }
+        }
+    }
+
+    /** What the open sessions of one client key hold together. It follows from the state and is not stored. */
+    static final class KeyUse {
+        /** What the state counts for a reply or an event beside its value: the entry and its key. */
+        private static final int STATE_OVERHEAD = 160 + 26;
+
+        int sessions;
+        long replyBytes;
+        long eventBytes;
+
+        static long cost(Bytes value) {
+            return (long) value.length() + STATE_OVERHEAD;
+        }
+
+        void remove(Session session) {
+            sessions--;
+            session.replies.values().forEach(group -> replyBytes -= cost(group.encoded()));
+            session.events.values().forEach(event -> eventBytes -= cost(event));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
+import io.concordat.engine.internal.execution.Session.KeyUse;
 import io.concordat.engine.internal.execution.Session.StateKeys;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
@@ -24,27 +25,27 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions {
     private final KeyedState state;
     private final Limits limits;
+    private final StateQuota quota;
     private final EndedSessions ended;
     private final TreeMap<Bytes, Session> byId = new TreeMap<>();
     private final TreeSet<Session> byDeadline =
             new TreeSet<>(Comparator.comparingLong((Session s) -> s.deadline).thenComparing(Session::id));
-    private final TreeMap<Bytes, Integer> ofKey = new TreeMap<>();
+    private final TreeMap<Bytes, KeyUse> ofKey = new TreeMap<>();
     private final List<Session> dirty = new ArrayList<>();
     private final TreeMap<Bytes, Long> emitted = new TreeMap<>();
     private final TreeSet<Bytes> overflown = new TreeSet<>();
 
     /** Decodes the sessions of {@code state}. */
-    public Sessions(KeyedState state, Limits limits) throws MalformedException {
+    Sessions(KeyedState state, Limits limits, StateQuota quota) throws MalformedException {
         this.state = state;
         this.limits = limits;
+        this.quota = quota;
         this.ended = new EndedSessions(state, limits.sessions());
         StateKeys.each(state, StateKeys.SESSIONS, (key, value) -> {
             Bytes id = key.raw(StateKeys.ID_LENGTH);
             key.end();
             Session session = Session.decode(id, value);
-            byId.put(session.id(), session);
-            byDeadline.add(session);
-            ofKey.merge(session.clientKey(), 1, Integer::sum);
+            add(session);
         });
         StateKeys.each(state, StateKeys.REPLIES, (key, value) -> {
             Session session = restored(key.raw(StateKeys.ID_LENGTH));
@@ -62,6 +63,13 @@ public final class Sessions {
                         "session " + session.id() + " lacks replies or events that its numbers promise");
             }
         }
+    }
+
+    private void add(Session session) {
+        byId.put(session.id(), session);
+        byDeadline.add(session);
+        session.use = ofKey.computeIfAbsent(session.clientKey(), key -> new KeyUse());
+        session.use.sessions++;
     }
 
     private Session restored(Bytes id) throws MalformedException {
@@ -107,7 +115,8 @@ public final class Sessions {
 
     /** Whether no further session may be opened, in total or by this key. */
     public boolean full(Bytes clientKey) {
-        return byId.size() >= limits.sessions() || ofKey.getOrDefault(clientKey, 0) >= limits.sessionsPerClient();
+        KeyUse use = ofKey.get(clientKey);
+        return byId.size() >= limits.sessions() || (use == null ? 0 : use.sessions) >= limits.sessionsPerClient();
     }
 
     /** Whether the session ended recently. It must not be opened again. */
@@ -128,9 +137,7 @@ public final class Sessions {
     void open(Session session, long nowNanos) {
         Invariant.check(!byId.containsKey(session.id()), "session opened twice");
         session.renew(nowNanos);
-        byId.put(session.id(), session);
-        byDeadline.add(session);
-        ofKey.merge(session.clientKey(), 1, Integer::sum);
+        add(session);
         touch(session);
     }
 
@@ -172,6 +179,15 @@ public final class Sessions {
         }
     }
 
+    /**
+     * Bytes of replies that the session may add; the last reply may exceed them. A session gets a quarter of what its
+     * key has left, so that abandoned sessions leave room for the others.
+     */
+    long replyRoom(Session session) {
+        long left = quota.unacknowledgedPerKey() - session.use.replyBytes - session.use.eventBytes;
+        return Math.min(limits.sessionReplyBytes(), left / 4) - session.replyBytes;
+    }
+
     /** Caches the results of commands just executed and moves the session past them. */
     void executed(Session session, ReplyGroup group) {
         Invariant.check(
@@ -194,7 +210,10 @@ public final class Sessions {
         if (session == null || overflown.contains(id)) {
             return;
         }
-        if (session.eventBytes + Session.cost(event) > limits.sessionEventBytes()) {
+        // Twice the bound for commands: a key gets backpressure before it loses a session.
+        long mostOfKey = 2 * quota.unacknowledgedPerKey();
+        if (session.eventBytes + Session.cost(event) > limits.sessionEventBytes()
+                || session.use.eventBytes > mostOfKey) {
             overflown.add(session.id());
             return;
         }
@@ -235,7 +254,10 @@ public final class Sessions {
     void end(Session session) {
         byId.remove(session.id());
         byDeadline.remove(session);
-        ofKey.computeIfPresent(session.clientKey(), (k, count) -> count == 1 ? null : count - 1);
+        session.use.remove(session);
+        if (session.use.sessions == 0) {
+            ofKey.remove(session.clientKey());
+        }
         emitted.remove(session.id());
         state.remove(StateKeys.session(session.id()));
         session.replies.values().forEach(g -> state.remove(StateKeys.replies(session.id(), g.firstNumber())));

@@ -52,6 +52,14 @@ final class StateQuota {
         return state.bytes() + MARGIN > bounds.total() || used(client) + MARGIN > bounds.perClient();
     }
 
+    /**
+     * What the unacknowledged replies and events of one client key may take: an eighth of the state's bound, and not
+     * more than is free. A 64th is always allowed, because commands that free space have replies too.
+     */
+    long unacknowledgedPerKey() {
+        return Math.max(bounds.total() / 64, Math.min(bounds.total() / 8, bounds.total() - state.bytes()));
+    }
+
     private long used(Bytes client) {
         return used.getOrDefault(client, 0L);
     }

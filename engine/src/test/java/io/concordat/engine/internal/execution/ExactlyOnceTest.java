@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -223,8 +226,8 @@ class ExactlyOnceTest {
     void sessionsShowTheirNumbers() throws Exception {
         Session session = new Session(
                 TestGroup.client("a").session(), TestGroup.client("a").key(), 5, 0);
-        new io.concordat.engine.internal.execution.Sessions(
-                        new io.concordat.engine.internal.state.MerkleState(), io.concordat.config.Limits.DEFAULTS)
+        MerkleState state = new MerkleState();
+        new Sessions(state, Limits.DEFAULTS, new StateQuota(state, StateQuota.Bounds.of(Settings.NONE)))
                 .open(session, 10);
         assertThat(session.next).isEqualTo(1);
         assertThat(session.deadline).isEqualTo(15);

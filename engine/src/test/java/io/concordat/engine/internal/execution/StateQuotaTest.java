@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** A client that only adds meets a bound, and the others still write. */
 class StateQuotaTest {
     private static final Settings SMALL =
-            Settings.of(Map.of("limits.state-bytes", "40KiB", "limits.state-bytes-per-client", "10KiB"));
+            Settings.of(Map.of("limits.state-bytes", "1MiB", "limits.state-bytes-per-client", "10KiB"));
 
     private final TestGroup log = new TestGroup();
     private final GroupMachine machine =
