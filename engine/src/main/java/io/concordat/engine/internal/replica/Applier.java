@@ -254,6 +254,9 @@ final class Applier {
     private void giveUp(long index, Consumer<@Nullable FrozenGroup> then) {
         List<Consumer<@Nullable FrozenGroup>> waiting = freezes.get(index);
         if (waiting != null && waiting.remove(then)) {
+            if (waiting.isEmpty()) {
+                freezes.remove(index);
+            }
             then.accept(null);
         }
     }
@@ -282,7 +285,7 @@ final class Applier {
             reads.pollFirstEntry().getValue().forEach(this::answer);
         }
         List<Consumer<@Nullable FrozenGroup>> waiting = freezes.remove(applied);
-        if (waiting != null && !waiting.isEmpty()) {
+        if (waiting != null) {
             FrozenGroup frozen = machine().freeze();
             waiting.forEach(then -> then.accept(frozen));
         }

@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.transport.Frame;
+import io.concordat.transport.wire.ClientWire.StatusRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntSupplier;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 
 /** Small requests of one client must not take much memory of a node, or the places of other clients. */
@@ -57,5 +61,25 @@ class ClientFootprintTest extends ClientTraffic {
         lead();
         agree(LARGE);
         assertThat(node.machine.largeAnswers).hasValue(0);
+    }
+
+    @Test
+    void aRequestForAnIndexThatIsNeverReachedLeavesNothingBehind() throws Exception {
+        lead();
+        node.status(
+                client,
+                StatusRequest.newBuilder().setAtIndex(99).setWaitMillis(10).build());
+        assertThat(awaitedIndexes()).hasSize(1);
+        stage.advance(Duration.ofMillis(20));
+        assertThat(status()).hasSize(1);
+        assertThat(awaitedIndexes()).isEmpty();
+    }
+
+    /** By reflection, because a leak has no other visible effect. */
+    private Map<?, ?> awaitedIndexes() {
+        Object replica = FieldSupport.extraction()
+                .fieldValue("replicas", Map.class, node.host)
+                .get(0);
+        return FieldSupport.extraction().fieldValue("applier.freezes", Map.class, replica);
     }
 }
