@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
     /** The weight of a refusal in a lane; it has no payload. */
     private static final int REFUSAL_BYTES = 512;
+    /** The headers of correct clients have less than 40 bytes. */
+    private static final int HEADER_BYTES = 128;
     /** Status requests that a connection may have open. */
     private static final int OPEN_STATUS = 16;
 
@@ -76,6 +78,7 @@ public final class Admission {
 
     public void received(ClientConnection client, Frame frame) {
         try {
+            rejectPadding(frame);
             switch (frame.kind()) {
                 case BUNDLE -> bundle(client, frame);
                 case QUERY -> query(client, frame);
@@ -86,6 +89,15 @@ public final class Admission {
             }
         } catch (InvalidProtocolBufferException | MalformedException e) {
             client.close(ErrorCode.MALFORMED + ": " + e.getMessage());
+        }
+    }
+
+    /** A waiting request keeps its whole frame in memory, but only a bundle or a query counts as pending. */
+    private static void rejectPadding(Frame frame) throws MalformedException {
+        boolean counted = frame.kind() == Frame.Kind.BUNDLE || frame.kind() == Frame.Kind.QUERY;
+        int rest = frame.header().length() + (counted ? 0 : frame.payloadLength());
+        if (rest > HEADER_BYTES) {
+            throw new MalformedException(rest + " bytes beside a bundle or query, the limit is " + HEADER_BYTES);
         }
     }
 

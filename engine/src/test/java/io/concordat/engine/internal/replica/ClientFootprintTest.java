@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.transport.Frame;
+import io.concordat.transport.ProofFrames;
 import io.concordat.transport.wire.ClientWire.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,5 +82,21 @@ class ClientFootprintTest extends ClientTraffic {
                 .fieldValue("replicas", Map.class, node.host)
                 .get(0);
         return FieldSupport.extraction().fieldValue("applier.freezes", Map.class, replica);
+    }
+
+    @Test
+    void aPaddedRequestClosesItsConnection() {
+        lead();
+        Bytes padding = Bytes.fromHex("0801".repeat(1_000));
+        Frame receipt = ProofFrames.question(0, new ProofFrames.Question.ReceiptOf(1, ContractNode.session(CLIENT), 1));
+        for (Frame frame : List.of(
+                Frame.of(
+                        Frame.Kind.BUNDLE, 0, padding, ContractNode.open(CLIENT).encoded()),
+                Frame.of(Frame.Kind.QUERY, 0, padding, Bytes.utf8("count")),
+                Frame.of(Frame.Kind.PROOF, 0, receipt.header(), padding))) {
+            FakeClient sender = new FakeClient(CLIENT);
+            node.transport.clients().received(sender, frame);
+            assertThat(sender.closedBecause()).as("%s", frame.kind()).startsWith("MALFORMED");
+        }
     }
 }
