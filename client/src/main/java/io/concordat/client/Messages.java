@@ -1,15 +1,14 @@
 package io.concordat.client;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.UnsafeByteOperations;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
@@ -172,21 +171,17 @@ final class Messages {
 
         static Answer decode(Frame frame, Limits limits) throws MalformedException {
             Bytes header = frame.header();
-            try {
-                ByteString raw =
-                        UnsafeByteOperations.unsafeWrap(header.backingArray(), header.backingOffset(), header.length());
-                return switch (frame.kind()) {
-                    case REPLIES -> replies(ClientWire.Replies.parseFrom(raw), frame.joinedPayload(), limits);
-                    case QUERY_REPLY -> query(ClientWire.QueryReply.parseFrom(raw), frame.joinedPayload());
-                    case EVENTS -> events(ClientWire.Events.parseFrom(raw), frame.joinedPayload(), limits);
-                    case STATUS_REPLY -> new StatusAnswer(ClientWire.StatusReply.parseFrom(raw));
-                    case PROOF_REPLY -> proof(ProofFrames.reply(frame));
-                    case ADMIN_REPLY -> admin(ClientWire.AdminReply.parseFrom(raw));
-                    default -> throw new MalformedException("a node does not send " + frame.kind() + " to a client");
-                };
-            } catch (InvalidProtocolBufferException e) {
-                throw new MalformedException(frame.kind() + ": " + e.getMessage(), e);
-            }
+            return switch (frame.kind()) {
+                case REPLIES ->
+                    replies(Protobuf.decode(ClientWire.Replies.parser(), header), frame.joinedPayload(), limits);
+                case QUERY_REPLY ->
+                    query(Protobuf.decode(ClientWire.QueryReply.parser(), header), frame.joinedPayload());
+                case EVENTS -> events(Protobuf.decode(ClientWire.Events.parser(), header), frame.joinedPayload(), limits);
+                case STATUS_REPLY -> new StatusAnswer(Protobuf.decode(ClientWire.StatusReply.parser(), header));
+                case PROOF_REPLY -> proof(ProofFrames.reply(frame));
+                case ADMIN_REPLY -> admin(Protobuf.decode(ClientWire.AdminReply.parser(), header));
+                default -> throw new MalformedException("a node does not send " + frame.kind() + " to a client");
+            };
         }
 
         private static Answer replies(ClientWire.Replies in, Bytes payload, Limits limits) throws MalformedException {

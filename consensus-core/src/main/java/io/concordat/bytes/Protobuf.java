@@ -1,6 +1,7 @@
 package io.concordat.bytes;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
@@ -24,9 +25,11 @@ public final class Protobuf {
         return Bytes.wrap(message.build().toByteArray());
     }
 
-    public static <M> M decode(Parser<M> parser, Bytes encoded) throws MalformedException {
+    /** Discards unknown fields: nested ones would take 85 times their size in memory. */
+    public static <M extends Message> M decode(Parser<M> parser, Bytes encoded) throws MalformedException {
         try {
-            return parser.parseFrom(encoded.backingArray(), encoded.backingOffset(), encoded.length());
+            return DiscardUnknownFieldsParser.wrap(parser)
+                    .parseFrom(encoded.backingArray(), encoded.backingOffset(), encoded.length());
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedException("a Protobuf message: " + e.getMessage(), e);
         }
@@ -35,8 +38,7 @@ public final class Protobuf {
     /** Like {@link #decode}, but rejects unknown fields, and every encoding but that of {@link #encode}. */
     public static <M extends Message> M decodeCanonical(Parser<M> parser, Bytes encoded) throws MalformedException {
         M message = decode(parser, encoded);
-        if (!message.getUnknownFields().asMap().isEmpty()
-                || !Bytes.wrap(message.toByteArray()).equals(encoded)) {
+        if (!Bytes.wrap(message.toByteArray()).equals(encoded)) {
             throw new MalformedException(
                     "a Protobuf message with unknown fields, or in another form than the shortest");
         }

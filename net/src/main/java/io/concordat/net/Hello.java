@@ -1,7 +1,6 @@
 package io.concordat.net;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
@@ -11,7 +10,6 @@ import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerHello.SignedStart;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -76,27 +74,22 @@ record Hello(
             throw new MalformedException("expected a hello, found " + frame.kind());
         }
         Bytes header = frame.header();
-        try {
-            HelloWire.Hello wire = HelloWire.Hello.parseFrom(
-                    ByteBuffer.wrap(header.backingArray(), header.backingOffset(), header.length()));
-            ConnectionRole role = ConnectionRole.of(wire.getRole());
-            return new Hello(
-                    wire.getMinVersion(),
-                    wire.getMaxVersion(),
-                    Protobuf.bytes(wire.getCluster()),
-                    role,
-                    wire.getNode(),
-                    wire.getToNode(),
-                    role == ConnectionRole.PEER ? lane(wire.getLane()) : null,
-                    wire.getAttempt(),
-                    new PeerHello(
-                            start(wire.getBootCounter(), wire.getIncarnation(), wire.getStartSignature()),
-                            start(wire.getLastSeenBoot(), wire.getLastSeenIncarnation(), wire.getLastSeenSignature())),
-                    configuration(wire.getConfigurationMap()),
-                    Protobuf.bytes(wire.getKey()));
-        } catch (InvalidProtocolBufferException e) {
-            throw new MalformedException("hello: " + e.getMessage(), e);
-        }
+        HelloWire.Hello wire = Protobuf.decode(HelloWire.Hello.parser(), header);
+        ConnectionRole role = ConnectionRole.of(wire.getRole());
+        return new Hello(
+                wire.getMinVersion(),
+                wire.getMaxVersion(),
+                Protobuf.bytes(wire.getCluster()),
+                role,
+                wire.getNode(),
+                wire.getToNode(),
+                role == ConnectionRole.PEER ? lane(wire.getLane()) : null,
+                wire.getAttempt(),
+                new PeerHello(
+                        start(wire.getBootCounter(), wire.getIncarnation(), wire.getStartSignature()),
+                        start(wire.getLastSeenBoot(), wire.getLastSeenIncarnation(), wire.getLastSeenSignature())),
+                configuration(wire.getConfigurationMap()),
+                Protobuf.bytes(wire.getKey()));
     }
 
     /** Checks what must agree in every connection; null if it does. */
@@ -216,16 +209,11 @@ record Hello(
          * logged.
          */
         static RejectReason decode(Bytes header) throws MalformedException {
-            try {
-                HelloWire.Reject reject = HelloWire.Reject.parseFrom(
-                        ByteBuffer.wrap(header.backingArray(), header.backingOffset(), header.length()));
-                String text = reject.getMessage();
-                String cut = text.length() > LONGEST ? text.substring(0, LONGEST) : text;
-                return new RejectReason(
-                        ErrorCode.of(reject.getCode()).orElse(ErrorCode.INTERNAL), cut.replaceAll("\\p{Cntrl}", " "));
-            } catch (InvalidProtocolBufferException e) {
-                throw new MalformedException("reject: " + e.getMessage(), e);
-            }
+            HelloWire.Reject reject = Protobuf.decode(HelloWire.Reject.parser(), header);
+            String text = reject.getMessage();
+            String cut = text.length() > LONGEST ? text.substring(0, LONGEST) : text;
+            return new RejectReason(
+                    ErrorCode.of(reject.getCode()).orElse(ErrorCode.INTERNAL), cut.replaceAll("\\p{Cntrl}", " "));
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.concordat.cli.gates;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +16,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.EvaluationResult;
+import io.concordat.bytes.Protobuf;
 import io.concordat.cli.gates.fixture.raft.CleanProtocol;
 import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
@@ -106,6 +109,19 @@ class ArchitectureTest {
                 .toList();
         assertThat(exceptions.beyond(circles)).isEmpty();
         assertThat(exceptions.unused()).isEmpty();
+    }
+
+    /** The generated parsers keep unknown fields, which can take 85 times their size in memory. */
+    @Test
+    void protobufIsParsedInOnePlace() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..wire..", "io.concordat.simulation..")
+                .and()
+                .doNotBelongToAnyOf(Protobuf.class)
+                .should()
+                .accessTargetWhere(target(nameMatching("(parse|merge)(Partial)?(Delimited)?From")))
+                .check(ours);
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.replica;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.replica.Backpressure.ClientShare;
@@ -82,12 +82,12 @@ public final class Admission {
             switch (frame.kind()) {
                 case BUNDLE -> bundle(client, frame);
                 case QUERY -> query(client, frame);
-                case STATUS -> status(client, ClientWire.StatusRequest.parseFrom(ClientFrames.wrap(frame.header())));
+                case STATUS -> status(client, Protobuf.decode(ClientWire.StatusRequest.parser(), frame.header()));
                 case PROOF -> owner.proof(client, frame);
-                case ADMIN -> admin(client, ClientWire.AdminRequest.parseFrom(ClientFrames.wrap(frame.header())));
+                case ADMIN -> admin(client, Protobuf.decode(ClientWire.AdminRequest.parser(), frame.header()));
                 default -> throw new MalformedException("a client does not send " + frame.kind());
             }
-        } catch (InvalidProtocolBufferException | MalformedException e) {
+        } catch (MalformedException e) {
             client.close(ErrorCode.MALFORMED + ": " + e.getMessage());
         }
     }
@@ -127,8 +127,7 @@ public final class Admission {
                 weight, client, () -> owner.status(client, request, () -> connection.lane.settled(weight)));
     }
 
-    private void bundle(ClientConnection client, Frame frame)
-            throws MalformedException, InvalidProtocolBufferException {
+    private void bundle(ClientConnection client, Frame frame) throws MalformedException {
         Bundle bundle = Bundle.decode(frame.joinedPayload(), limits);
         ClientFrames.Refusal refusal = unacceptable(client, bundle);
         if (refusal != null) {
@@ -139,7 +138,7 @@ public final class Admission {
         long deadline = deadline(
                 frame.header().isEmpty()
                         ? 0
-                        : ClientWire.Submission.parseFrom(ClientFrames.wrap(frame.header()))
+                        : Protobuf.decode(ClientWire.Submission.parser(), frame.header())
                                 .getTimeoutMillis());
         if (!connection.share.pending.take(bundle.encoded().length())) {
             // It is refused in its turn, so that replies keep their order, but its payload is dropped at once.
@@ -213,8 +212,8 @@ public final class Admission {
         return false;
     }
 
-    private void query(ClientConnection client, Frame frame) throws InvalidProtocolBufferException {
-        ClientWire.Query header = ClientWire.Query.parseFrom(ClientFrames.wrap(frame.header()));
+    private void query(ClientConnection client, Frame frame) throws MalformedException {
+        ClientWire.Query header = Protobuf.decode(ClientWire.Query.parser(), frame.header());
         Effect.RoleChanged now = owner.role();
         boolean follows = now.role() == Role.FOLLOWER && now.leader() != 0;
         if (!now.role().leads() && !(header.getAnywhere() && follows)) {
