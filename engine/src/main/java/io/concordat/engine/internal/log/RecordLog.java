@@ -105,7 +105,17 @@ public final class RecordLog {
             if (!entries.isEmpty() && bytes[0] + value.length() - RecordFormat.HEADER_LENGTH > maxBytes) {
                 return false;
             }
-            LogEntry entry = walk.next(key, value);
+            LogEntry entry;
+            try {
+                entry = walk.next(key, value);
+            } catch (StorageException e) {
+                if (setup.disk().store().get(key) != null) {
+                    throw e;
+                }
+                // Compaction has removed the entry and its body since the scan began. If it is only the entry before
+                // the requested ones, those may still exist.
+                return key.equals(first);
+            }
             if (entries.isEmpty() ? entry.index() > from : bytes[0] + entry.size() > maxBytes) {
                 return false;
             }

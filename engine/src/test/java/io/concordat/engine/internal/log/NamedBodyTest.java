@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
+import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.InMemoryDisk;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.StorageException;
@@ -12,6 +13,9 @@ import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +51,54 @@ class NamedBodyTest {
         RecordOp.Put body = RecordOp.Put.body(other.digest(node.context), other);
         LogFixture.tamper(disk, RecordLog.put(0, body));
         refused("its hash does not continue the chain");
+    }
+
+    @Test
+    void aReadDuringCompactionReturnsTheEntriesThatRemain() throws Exception {
+        assertThat(readWhileCompacting(4)).extracting(LogEntry::index).containsExactly(4L, 5L);
+    }
+
+    @Test
+    void aReadOfEntriesThatAreBeingCompactedReturnsNothing() throws Exception {
+        assertThat(readWhileCompacting(3)).isEmpty();
+    }
+
+    @Test
+    void aReadDetectsAMissingBody() throws Exception {
+        RecordLog log = LogFixture.fresh(disk).appendNamed(1).idle().opened.log();
+        LogFixture.tamper(disk, new KeyValueStore.Change.Delete(RecordFormat.key(0, RecordKind.BODY, 2)));
+        assertThatThrownBy(() -> log.read(2, 2, 1 << 20)).hasMessageContaining("its body is missing");
+    }
+
+    /** Entries up to 3 are removed after the scan has found its first record. */
+    private List<LogEntry> readWhileCompacting(long from) throws Exception {
+        List<RecordOp> compaction = new ArrayList<>();
+        RecordLog writing = LogFixture.fresh(disk)
+                .appendNamed(1)
+                .appendNamed(1)
+                .appendNamed(1)
+                .appendNamed(1)
+                .idle()
+                .opened
+                .log();
+        KeyValueStore racing = proxy(KeyValueStore.class, (self, method, arguments) -> {
+            if (method.getName().equals("get") && !compaction.isEmpty()) {
+                writing.write(compaction);
+            }
+            return method.invoke(disk.store(), arguments);
+        });
+        Disk shared = proxy(
+                Disk.class,
+                (self, method, arguments) ->
+                        method.getName().equals("store") ? racing : method.invoke(disk, arguments));
+        RecordLog reading = LogFixture.open(shared, 0).log();
+        compaction.add(new RecordOp.Delete(RecordKind.BATCH, 1, 4));
+        compaction.add(new RecordOp.Delete(RecordKind.BODY, 1, 4));
+        return reading.read(from, 5, 1 << 20);
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private void refused(String message) {
