@@ -30,13 +30,18 @@ public final class SnapshotSchedule {
     public boolean executed(LogEntry entry) {
         long commands = pace.commands();
         for (Bundle bundle : entry.batch().bundles()) {
-            commands += bundle.count();
+            commands = sum(commands, bundle.count());
         }
-        pace = new Pace(pace.bytes() + entry.size(), commands);
+        pace = new Pace(sum(pace.bytes(), entry.size()), commands);
         boolean enough = pace.bytes() >= everyBytes || pace.commands() >= everyCommands;
         boolean due = enough && entry.index() % stride == 0;
         pace = due ? Pace.NONE : pace;
         return due;
+    }
+
+    /** Does not overflow: no proof covers the pace in a manifest, so a Byzantine replica can choose it. */
+    private static long sum(long before, int more) {
+        return Math.min(before, Long.MAX_VALUE - more) + more;
     }
 
     /** What was executed since the last due index. */

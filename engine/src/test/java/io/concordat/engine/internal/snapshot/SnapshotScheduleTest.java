@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** When snapshots are due. */
 class SnapshotScheduleTest {
-    private static List<Long> due(int stride) {
+    private static List<Long> due(int stride, Pace since) {
         SnapshotSchedule schedule =
-                new SnapshotSchedule(Settings.of(Map.of("snapshot.every-bytes", "1")), stride, Pace.NONE);
+                new SnapshotSchedule(Settings.of(Map.of("snapshot.every-bytes", "1")), stride, since);
         List<Long> indexes = new ArrayList<>();
         for (long index = 1; index <= 20; index++) {
             if (schedule.executed(new LogEntry(0, Hash.ZERO, Batch.of(index, index, 0, List.of())))) {
@@ -28,7 +28,12 @@ class SnapshotScheduleTest {
 
     @Test
     void oneThatIsDueWaitsForAnIndexWhereItCanBeProved() {
-        assertThat(due(8)).containsExactly(8L, 16L);
-        assertThat(due(1)).hasSize(20);
+        assertThat(due(8, Pace.NONE)).containsExactly(8L, 16L);
+        assertThat(due(1, Pace.NONE)).hasSize(20);
+    }
+
+    @Test
+    void aFalsePaceInAManifestDoesNotStopSnapshots() {
+        assertThat(due(8, new Pace(Long.MAX_VALUE, 0))).containsExactly(8L, 16L);
     }
 }
