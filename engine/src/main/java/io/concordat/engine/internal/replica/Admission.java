@@ -14,6 +14,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Protocol.Role;
+import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -55,7 +56,7 @@ public final class Admission {
         /** {@code answered} must run once, when the answer is known. */
         void status(ClientConnection from, ClientWire.StatusRequest request, Runnable answered);
 
-        void proof(ClientConnection from, Frame request) throws MalformedException;
+        void proof(ClientConnection from, Frame request, Budget share) throws MalformedException;
 
         /** From an administrator. */
         void admin(ClientConnection from, long id, AdminRequest request);
@@ -83,7 +84,7 @@ public final class Admission {
                 case BUNDLE -> bundle(client, frame);
                 case QUERY -> query(client, frame);
                 case STATUS -> status(client, Protobuf.decode(ClientWire.StatusRequest.parser(), frame.header()));
-                case PROOF -> owner.proof(client, frame);
+                case PROOF -> owner.proof(client, frame, connections.computeIfAbsent(client, this::open).share.proofs);
                 case ADMIN -> admin(client, Protobuf.decode(ClientWire.AdminRequest.parser(), frame.header()));
                 default -> throw new MalformedException("a client does not send " + frame.kind());
             }

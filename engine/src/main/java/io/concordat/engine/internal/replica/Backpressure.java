@@ -17,10 +17,13 @@ final class Backpressure {
     private static final long WINDOW_NANOS = 100_000_000;
     private static final long SHORTEST_MILLIS = 5;
     private static final long LONGEST_MILLIS = 1_000;
+    /** Few, because each request for a proof reads the log. */
+    private static final int OPEN_PROOFS = 64;
 
     private final Budget pending;
     private final Budget receiving;
     private final Budget reads;
+    private final Budget proofs = new Budget(OPEN_PROOFS);
     private final Map<Bytes, ClientShare> shares = new LinkedHashMap<>(); // under itself
     final LongAdder busy = new LongAdder();
     final LongAdder expired = new LongAdder();
@@ -40,16 +43,24 @@ final class Backpressure {
         /** Queries admitted and not yet answered. */
         final Budget reads;
 
+        /** Requests for proofs that are not yet answered. */
+        final Budget proofs;
+
         private int connections;
 
         private ClientShare(Backpressure of) {
             pending = of.pending.part();
             receiving = of.receiving.part();
             reads = of.reads.part();
+            proofs = of.proofs.part();
         }
 
         private boolean unused() {
-            return connections == 0 && pending.taken() == 0 && receiving.taken() == 0 && reads.taken() == 0;
+            return connections == 0
+                    && pending.taken() == 0
+                    && receiving.taken() == 0
+                    && reads.taken() == 0
+                    && proofs.taken() == 0;
         }
     }
 

@@ -24,13 +24,11 @@ import org.jspecify.annotations.Nullable;
  * for commands that it has executed itself. Thread-safe; few requests at a time, because each reads the log.
  */
 final class ProofService {
-    private static final int MOST_WAITING = 64;
     private static final int EVIDENCE_BYTES = 64 << 10;
 
     private final ReplicaContext context;
     private final Applier applier;
     private final @Nullable Signer signer;
-    private final Budget waiting = new Budget(MOST_WAITING);
 
     ProofService(ReplicaContext context, Applier applier) {
         this.context = context;
@@ -40,20 +38,21 @@ final class ProofService {
                 : null;
     }
 
-    void requested(ClientConnection from, Frame frame) throws MalformedException {
+    /** {@code share}: the open requests of the client's key. */
+    void requested(ClientConnection from, Frame frame, Budget share) throws MalformedException {
         Question question = ProofFrames.question(frame);
         Signer mine = signer;
         if (question instanceof Question.ReceiptOf && mine == null) {
             from.send(refusal(question, ErrorCode.USAGE, "this protocol gives no receipts"));
-        } else if (!waiting.take(1)) {
+        } else if (!share.take(1)) {
             from.send(refusal(question, ErrorCode.BUSY, "too many requests for proofs are open"));
         } else if (question instanceof Question.ReceiptOf command && mine != null) {
             applier.recall(
                     command.session(),
                     command.number(),
-                    executed -> read(from, question, () -> part(from, command, executed, mine)));
+                    executed -> read(from, question, share, () -> part(from, command, executed, mine)));
         } else if (question instanceof Question.EvidenceFrom evidence) {
-            read(from, question, () -> evidence(evidence));
+            read(from, question, share, () -> evidence(evidence));
         } else {
             throw new IllegalArgumentException("unknown kind: " + question.getClass());
         }
@@ -63,14 +62,14 @@ final class ProofService {
         Frame find() throws StorageException, MalformedException;
     }
 
-    private void read(ClientConnection from, Question question, Search search) {
+    private void read(ClientConnection from, Question question, Budget share, Search search) {
         context.readLoop().execute(() -> {
             try {
                 from.send(search.find());
             } catch (StorageException | MalformedException | RuntimeException e) {
                 from.send(refusal(question, ErrorCode.STORAGE_FAILED, String.valueOf(e.getMessage())));
             } finally {
-                waiting.giveBack(1);
+                share.giveBack(1);
             }
         });
     }

@@ -22,6 +22,7 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
@@ -565,8 +566,9 @@ public final class Replica extends ReplicaLoop {
         }
 
         @Override
-        public void proof(ClientConnection from, Frame frame) throws io.concordat.bytes.MalformedException {
-            proofs.requested(from, frame);
+        public void proof(ClientConnection from, Frame frame, Budget share)
+                throws io.concordat.bytes.MalformedException {
+            proofs.requested(from, frame, share);
         }
 
         @Override

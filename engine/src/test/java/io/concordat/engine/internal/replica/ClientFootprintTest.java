@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import static io.concordat.engine.internal.replica.ContractNode.CLIENT;
+import static io.concordat.engine.internal.replica.ContractNode.OTHER_CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
@@ -97,6 +98,22 @@ class ClientFootprintTest extends ClientTraffic {
             FakeClient sender = new FakeClient(CLIENT);
             node.transport.clients().received(sender, frame);
             assertThat(sender.closedBecause()).as("%s", frame.kind()).startsWith("MALFORMED");
+        }
+    }
+
+    @Test
+    void oneKeyDoesNotTakeAllPlacesForProofs() throws Exception {
+        Frame request = ProofFrames.question(0, new ProofFrames.Question.EvidenceFrom(1, 0));
+        for (int round = 0; round < 3; round++) {
+            for (int i = 0; i < 100; i++) {
+                FakeClient greedy = new FakeClient(OTHER_CLIENT);
+                node.transport.clients().received(greedy, request);
+            }
+            node.transport.clients().received(client, request);
+            stage.settle();
+            assertThat(ProofFrames.reply(client.frames(Frame.Kind.PROOF_REPLY).get(round))
+                            .error())
+                    .isEmpty();
         }
     }
 }
