@@ -56,8 +56,8 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
         this.applier = applier;
         this.progress = progress;
         this.replica = replica;
-        this.server = new SnapshotServer(store, pool, context.clock(), sender);
         long rate = Math.max(1, context.setup().settings().bytes("snapshot.transfer-rate", "64MiB"));
+        this.server = new SnapshotServer(store, pool, context.clock(), sender, rate);
         this.fetching = new SnapshotFetch.Context(context.clock(), pool, replica.loop, replica::post, sender, rate);
         SnapshotMark marked = context.opened().snapshot();
         this.snapshotIndex = marked == null ? 0 : marked.index();

@@ -27,13 +27,19 @@ public final class SnapshotServer {
 
     /** Pieces that are read for one member at a time. A correct member asks for fewer; more requests are dropped. */
     private static final int READS = 8;
+    /** How far a member may be ahead of the rate. A correct one keeps to it, but its requests may arrive together. */
+    private static final int BURST_BYTES = READS * Manifest.Chunk.MOST;
 
     private final SnapshotStore store;
     private final Executor pool;
     private final Clock clock;
     private final Sender sender;
+    private final long bytesPerSecond;
     private final TreeMap<Integer, Pin> pins = new TreeMap<>(); // under itself
     private final ConcurrentMap<Integer, AtomicInteger> reading = new ConcurrentHashMap<>();
+
+    /** By member: when the bytes sent so far would have been sent at exactly the rate. */
+    private final ConcurrentMap<Integer, Long> sentUntil = new ConcurrentHashMap<>();
 
     private record Pin(SnapshotId id, long at) {}
 
@@ -42,14 +48,20 @@ public final class SnapshotServer {
         void send(int to, SnapshotMessage message);
     }
 
-    public SnapshotServer(SnapshotStore store, Executor pool, Clock clock, Sender sender) {
+    /** {@code bytesPerSecond}: for each member; requests beyond it are dropped. */
+    public SnapshotServer(SnapshotStore store, Executor pool, Clock clock, Sender sender, long bytesPerSecond) {
         this.store = store;
         this.pool = pool;
         this.clock = clock;
         this.sender = sender;
+        this.bytesPerSecond = bytesPerSecond;
     }
 
     public void asked(int by, SnapshotMessage.Ask ask) {
+        long now = clock.monotonicNanos();
+        if (sentUntil.getOrDefault(by, now) - now > nanosFor(BURST_BYTES)) {
+            return;
+        }
         AtomicInteger busy = reading.computeIfAbsent(by, n -> new AtomicInteger());
         if (busy.incrementAndGet() > READS) {
             busy.decrementAndGet();
@@ -57,11 +69,20 @@ public final class SnapshotServer {
         }
         pool.execute(() -> {
             try {
-                sender.send(by, answer(by, ask));
+                SnapshotMessage answer = answer(by, ask);
+                if (answer instanceof SnapshotMessage.Piece piece) {
+                    long cost = nanosFor(piece.content().length());
+                    sentUntil.compute(by, (n, until) -> (until == null ? now : Math.max(until, now)) + cost);
+                }
+                sender.send(by, answer);
             } finally {
                 busy.decrementAndGet();
             }
         });
+    }
+
+    private long nanosFor(int bytes) {
+        return bytes * 1_000_000_000L / bytesPerSecond;
     }
 
     private SnapshotMessage answer(int by, SnapshotMessage.Ask ask) {
@@ -96,8 +117,9 @@ public final class SnapshotServer {
             if (ours.index() == theirs.index() && !ours.root().equals(theirs.manifest())) {
                 String wrong = "REPLICAS HAVE DIVERGED: at index " + ours.index() + " the state of node " + by
                         + " has the hash " + theirs.manifest() + ", here it is " + ours.root()
-                        + ". Clients may get different answers. Run `concordat status`, empty the data directory of the"
-                        + " node that differs from the majority and start it again. Then look for the cause: a state"
+                        + ". Clients may get different answers. Run `concordat status`, stop the node that differs from"
+                        + " the majority, move its data directory aside and start it with an empty one."
+                        + " Keep the old directory to find the cause: a state"
                         + " machine that is not deterministic, or another build on one node";
                 LOG.error(wrong);
                 return wrong;

@@ -59,6 +59,7 @@ class SnapshotFetchTest {
     private final class Attempt implements Loop, Clock {
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private final PriorityQueue<Alarm> alarms = new PriorityQueue<>((a, b) -> Long.compare(a.at, b.at));
+        private final Map<Integer, SnapshotServer> servers = new TreeMap<>();
         private final Function<Context, SnapshotFetch> start;
         private @Nullable SnapshotFetch fetch;
         private long now;
@@ -124,11 +125,14 @@ class SnapshotFetchTest {
                 return;
             }
             source.asked++;
-            new SnapshotServer(
-                            source.store,
-                            Runnable::run,
-                            this,
-                            (to, answer) -> tasks.add(() -> deliver(node, source, answer)))
+            servers.computeIfAbsent(
+                            node,
+                            n -> new SnapshotServer(
+                                    source.store,
+                                    Runnable::run,
+                                    this,
+                                    (to, answer) -> tasks.add(() -> deliver(node, source, answer)),
+                                    rate))
                     .asked(1, (SnapshotMessage.Ask) message);
         }
 
@@ -275,6 +279,27 @@ class SnapshotFetchTest {
         attempt.rate = 1 << 20;
         mustHaveIt(attempt.run());
         assertThat(attempt.now).isGreaterThan(wanted.bytes() / (1 << 20) * SECOND * 8 / 10);
+        assertThat(sources.get(2).asked).as("no request was dropped").isEqualTo(attempt.pieces);
+    }
+
+    @Test
+    void aMemberThatAsksTooFastGetsNoMoreThanTheRate() {
+        Attempt clock = new Attempt(wanted.id(), 2);
+        long[] sent = new long[4];
+        SnapshotServer server = new SnapshotServer(
+                sources.get(2).store,
+                Runnable::run,
+                clock,
+                (to, answer) ->
+                        sent[to] += ((SnapshotMessage.Piece) answer).content().length(),
+                1 << 20);
+        SnapshotMessage.Ask ask = new SnapshotMessage.Ask(50, wanted.id().manifest(), 0);
+        for (; clock.now < 4 * SECOND; clock.now += SECOND / 100) {
+            server.asked(1, ask);
+        }
+        server.asked(3, ask);
+        assertThat(sent[1]).as("a burst of 8 MiB, then 1 MiB a second").isBetween(11L << 20, 13L << 20);
+        assertThat(sent[3]).isPositive();
     }
 
     @Test

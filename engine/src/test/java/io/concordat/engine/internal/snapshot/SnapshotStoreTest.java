@@ -58,7 +58,7 @@ class SnapshotStoreTest {
         SnapshotStore store = SnapshotStore.open(folder);
         Manifest ours = States.write(store, 7, States.of(1, 10, 10));
         Clock clock = new ThreadRuntime("unused", e -> {}).clock();
-        SnapshotServer server = new SnapshotServer(store, Runnable::run, clock, (to, message) -> {});
+        SnapshotServer server = new SnapshotServer(store, Runnable::run, clock, (to, message) -> {}, 1 << 20);
         Hash other = States.of(2, 10, 10).root();
         assertThat(server.compare(2, new SnapshotMessage.Taken(7, ours.root()))).isNull();
         assertThat(server.compare(2, new SnapshotMessage.Taken(8, other))).isNull();
