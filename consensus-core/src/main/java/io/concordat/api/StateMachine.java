@@ -36,6 +36,10 @@ public interface StateMachine {
     /**
      * The version of the commands' meaning. Change it whenever a command may get another result or effect than before:
      * replicas refuse to execute old commands under a new version. Called before {@link #open}.
+     *
+     * <p>For a state that the old version has written, {@link #nextDeadline} of the new version must not be later than
+     * that of the old one. A replica asks the new version whether a timer has run since its snapshot. A later deadline
+     * hides that timer, and replicas may diverge. Store deadlines in the state instead of computing them.
      */
     default String version() {
         return "1";
