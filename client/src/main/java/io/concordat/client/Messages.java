@@ -176,7 +176,8 @@ final class Messages {
                     replies(Protobuf.decode(ClientWire.Replies.parser(), header), frame.joinedPayload(), limits);
                 case QUERY_REPLY ->
                     query(Protobuf.decode(ClientWire.QueryReply.parser(), header), frame.joinedPayload());
-                case EVENTS -> events(Protobuf.decode(ClientWire.Events.parser(), header), frame.joinedPayload(), limits);
+                case EVENTS ->
+                    events(Protobuf.decode(ClientWire.Events.parser(), header), frame.joinedPayload(), limits);
                 case STATUS_REPLY -> new StatusAnswer(Protobuf.decode(ClientWire.StatusReply.parser(), header));
                 case PROOF_REPLY -> proof(ProofFrames.reply(frame));
                 case ADMIN_REPLY -> admin(Protobuf.decode(ClientWire.AdminReply.parser(), header));

@@ -2,7 +2,10 @@ package io.concordat.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
@@ -13,9 +16,11 @@ import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerHello.SignedStart;
+import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HelloTest {
@@ -73,6 +78,38 @@ class HelloTest {
         assertThat(Hello.decode(frame(old.setToNode(0))).mismatch(CLUSTER, AGREED))
                 .as("a node answers a client, which does not know the versions")
                 .isNull();
+    }
+
+    /** The simulator has no handshakes. Like its adversary, this test finds the fields by their definitions. */
+    @Test
+    void anyValueOfAnyFieldIsReadOrRejected() throws Exception {
+        HelloWire.Hello full = HelloWire.Hello.parseFrom(FULL.toFrame().header().toArray());
+        for (FieldDescriptor field : HelloWire.Hello.getDescriptor().getFields()) {
+            List<?> values =
+                    switch (field.getJavaType()) {
+                        case INT -> List.of(0, 1, 2, 4, -1, Integer.MAX_VALUE, Integer.MIN_VALUE);
+                        case LONG -> List.of(0L, 1L, -1L, Long.MAX_VALUE, Long.MIN_VALUE);
+                        case BYTE_STRING ->
+                            Stream.of(0, 1, 15, 33, 63, 65)
+                                    .map(n -> ByteString.copyFrom(new byte[n]))
+                                    .toList();
+                        case MESSAGE ->
+                            List.of(
+                                    List.of(),
+                                    List.of(full.toBuilder()
+                                            .newBuilderForField(field)
+                                            .build()));
+                        default -> throw new AssertionError("no values for " + field);
+                    };
+            for (Object value : values) {
+                Throwable thrown =
+                        catchThrowable(() -> Hello.decode(frame(full.toBuilder().setField(field, value)))
+                                .mismatch(CLUSTER, AGREED));
+                assertThat(thrown == null || thrown instanceof MalformedException)
+                        .as("%s = %s: %s", field, value, thrown)
+                        .isTrue();
+            }
+        }
     }
 
     @Test

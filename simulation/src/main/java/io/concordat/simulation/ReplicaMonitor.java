@@ -7,6 +7,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
@@ -206,6 +207,11 @@ final class ReplicaMonitor implements DiskImage.Listener {
             }
         }
         boolean rollbackDetected = event instanceof Event.RollbackSuspected;
+        if (rollbackDetected && byzantine.any()) {
+            // Only Byzantine replicas lose state in such a run, and their own violations have no effect.
+            invariants.checks.violated(
+                    "no-false-state-loss", "node " + node + " takes its intact disk for an old copy");
+        }
         if (role == Role.RECOVERY || rollbackDetected) {
             undetectedRollback = false;
         }
@@ -324,9 +330,11 @@ final class ReplicaMonitor implements DiskImage.Listener {
                 byzantine.executed();
                 invariants.execution.fits(entry.batch(), maxBatch);
                 // A client may repeat its own request at will: that costs no more than a new one.
-                entry.batch().bundles().stream()
+                List<Bundle> ofCorrectClients = entry.batch().bundles().stream()
                         .filter(bundle -> !byzantine.hostile(bundle.clientKey()))
-                        .forEach(bundle -> invariants.execution.proposed(index, bundle));
+                        .toList();
+                ofCorrectClients.forEach(bundle -> invariants.execution.proposed(index, bundle));
+                invariants.clients.agreed(entry.batch().proposedNanos(), ofCorrectClients);
                 invariants.execution.paced(index, entry.batch().proposedNanos());
             }
             entry.batch().bundles().forEach(bundle -> invariants.execution.signed(node, index, bundle));
@@ -498,6 +506,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
             Bytes inner = withoutId(command.bytes());
             invariants.execution.clusterTime(node, command.clusterNanos());
             invariants.execution.sessionCommand(node, command.session(), command.number(), index);
+            invariants.clients.executes(command.session(), command.clusterNanos());
             if (services != null && forService(command.bytes())) {
                 Bytes reply = services.apply(new InnerCommand(command, command.bytes()));
                 invariants.execution.result(node, place, command.bytes(), command.clusterNanos(), reply);

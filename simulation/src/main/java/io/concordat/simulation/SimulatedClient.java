@@ -372,11 +372,12 @@ final class SimulatedClient {
         }
         opening = true;
         EventReceiver receiver = new EventReceiver();
-        timeToLive = random.between(2_000, 15_000) * MILLI;
-        client().openSession(Duration.ofNanos(timeToLive), Duration.ofNanos(timeoutNanos), receiver)
+        long nanos = random.between(2_000, 15_000) * MILLI;
+        client().openSession(Duration.ofNanos(nanos), Duration.ofNanos(timeoutNanos), receiver)
                 .whenComplete((opened, failure) -> {
                     opening = false;
                     session = opened;
+                    timeToLive = nanos;
                     receiver.of = opened;
                 });
     }

@@ -101,7 +101,9 @@ class InstallUnderPowerCutsTest {
             assertThat(away.up()).as("runs after the power cut").isFalse();
             away.start();
             clients.forEach(SimulatedClient::quiesce);
-            new Healing(cluster, clients).run();
+            Healing healing = new Healing(cluster, clients);
+            healing.recover();
+            healing.settle();
         }
 
         private static long compacted(SimulatedNode node) {

@@ -2,8 +2,9 @@ package io.concordat.cli.command;
 
 import io.concordat.cli.CommandFailed;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A range of seeds or scenarios, both ends included. The runs share nothing, so all cores take part. */
@@ -33,11 +34,20 @@ record Seeds(long first, long last) {
 
     /** Passes each number to {@code run} until that returns false. Returns how many cores took part. */
     int forEach(LongPredicate run) {
+        int cores = (int) Math.min(ForkJoinPool.getCommonPoolParallelism() + 1, count());
+        AtomicLong taken = new AtomicLong();
         try {
-            boolean unused = LongStream.rangeClosed(first, last).parallel().allMatch(run);
+            // In ascending order, so that the first failed seed does not depend on the number of cores.
+            IntStream.range(0, cores).parallel().forEach(core -> {
+                for (long next = taken.getAndIncrement(); next < count(); next = taken.getAndIncrement()) {
+                    if (!run.test(first + next)) {
+                        taken.set(count());
+                    }
+                }
+            });
         } catch (RuntimeException | Error e) {
             throw new IllegalStateException("the simulator itself failed: " + e, e);
         }
-        return (int) Math.min(ForkJoinPool.getCommonPoolParallelism() + 1, count());
+        return cores;
     }
 }

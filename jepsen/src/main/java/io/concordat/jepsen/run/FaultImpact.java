@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +62,18 @@ public final class FaultImpact {
     public record Count(int fired, int failed, int slow, int signs, int answered, int silent) {
         public int hurt() {
             return failed + slow;
+        }
+
+        /** Why the run proves nothing about this fault, which the user has asked for. */
+        Optional<String> whyUndecided(String name) {
+            if (fired == 0) {
+                return Optional.of(
+                        "'" + name + "' never struck: the run was too short, or never in a state that permits it");
+            }
+            return answered > 0 || silent == 0
+                    ? Optional.empty()
+                    : Optional.of("no operation was answered during '" + name
+                            + "', although a quorum was up. Run for longer, or on a machine with less load");
         }
 
         /** A violation shows only where clients are answered, unless the faults were meant to stop everything. */

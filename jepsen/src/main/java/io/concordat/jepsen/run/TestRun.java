@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -223,11 +224,21 @@ public final class TestRun {
                         .orElse(null)
                 : null;
         List<String> violations = violations(judgement, end);
-        List<String> undecided = undecided(judgement, finished, end, log);
-        Validity validity =
-                !violations.isEmpty() ? Validity.INVALID : !undecided.isEmpty() ? Validity.UNKNOWN : Validity.VALID;
         List<String> names =
                 plan.nemeses().stream().map(s -> s.nemesis().name()).distinct().toList();
+        Map<String, FaultImpact.Count> counts =
+                FaultImpact.counts(names, FaultImpact.calls(events, log.now()), log.faults());
+        List<String> undecided = undecided(judgement, finished, end, log);
+        plan.nemeses().stream()
+                .filter(Selection::named)
+                .map(chosen -> chosen.nemesis().name())
+                .distinct()
+                .forEach(name -> Objects.requireNonNull(counts.get(name))
+                        .whyUndecided(name)
+                        .ifPresent(undecided::add));
+        Validity validity =
+                !violations.isEmpty() ? Validity.INVALID : !undecided.isEmpty() ? Validity.UNKNOWN : Validity.VALID;
+
         return new RunResult(
                 plan,
                 workload.name(),
@@ -239,7 +250,7 @@ public final class TestRun {
                 window,
                 end.hashes(),
                 log.faults(),
-                FaultImpact.counts(names, FaultImpact.calls(events, log.now()), log.faults()),
+                counts,
                 log.troubles(),
                 (System.nanoTime() - began) / 1e9);
     }
@@ -267,7 +278,7 @@ public final class TestRun {
         if (!end.trouble().isEmpty()) {
             reasons.add(end.trouble());
         }
-        // A run in which nothing was done or nothing struck is no proof.
+        // A run in which nothing was done is no proof.
         Set<String> answered = history.operations().stream()
                 .filter(Operation::completed)
                 .map(Operation::f)
@@ -282,13 +293,6 @@ public final class TestRun {
                                 .findFirst()
                                 .map(trouble -> ": " + trouble)
                                 .orElse("")));
-        plan.nemeses().stream()
-                .filter(Selection::named)
-                .map(chosen -> chosen.nemesis().name())
-                .distinct()
-                .filter(name -> log.faults().stream().noneMatch(f -> f.nemesis().equals(name)))
-                .forEach(name -> reasons.add(
-                        "'" + name + "' never struck: the run was too short, or never in a state that permits it"));
         return reasons;
     }
 }

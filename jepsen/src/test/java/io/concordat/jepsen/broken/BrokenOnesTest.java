@@ -41,6 +41,7 @@ class BrokenOnesTest {
                 Arguments.of("counter", BrokenCounters.DoubleApply.class),
                 Arguments.of("counter", BrokenCounters.ReplyOfAnother.class),
                 Arguments.of("register", BrokenRegisters.BlindSet.class),
+                Arguments.of("register", BrokenRegisters.RefusedSet.class),
                 Arguments.of("lock", BrokenLocks.DoubleGrant.class),
                 Arguments.of("lock", BrokenLocks.ReusedFence.class),
                 Arguments.of("lock", BrokenLocks.EarlyEnd.class));

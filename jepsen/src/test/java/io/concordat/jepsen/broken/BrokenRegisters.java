@@ -31,4 +31,18 @@ final class BrokenRegisters {
             };
         }
     }
+
+    /** J6: refuses every compare-and-set, also one whose value fits. */
+    public static final class RefusedSet extends Provider {
+        @Override
+        public StateMachine create(Limits limits) {
+            return new Bent(new RegisterService()) {
+                @Override
+                Bytes bend(Command command) {
+                    String unfit = command.bytes().toUtf8().replaceFirst("cas (\\S+) \\S+", "cas $1 99");
+                    return inner.apply(with(Bytes.utf8(unfit), command));
+                }
+            };
+        }
+    }
 }

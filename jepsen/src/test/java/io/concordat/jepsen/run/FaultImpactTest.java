@@ -87,8 +87,10 @@ class FaultImpactTest {
         FaultSpan withQuorum = new FaultSpan("kill", "node-1", 10_000 * MS, 15_000 * MS, 0, true);
         assertThat(counts(withQuorum).get("kill")).isEqualTo(new FaultImpact.Count(1, 1, 0, 0, 0, 1));
         assertThat(counts(withQuorum).get("kill").tested()).isFalse();
+        assertThat(counts(withQuorum).get("kill").whyUndecided("kill")).isPresent();
         FaultSpan ofAll = new FaultSpan("kill", "all", 10_000 * MS, 15_000 * MS, 0, false);
         assertThat(counts(ofAll).get("kill").tested()).isTrue();
+        assertThat(counts(ofAll).get("kill").whyUndecided("kill")).isEmpty();
         operation(14_100, 14_200, HistoryEvent.Type.OK);
         assertThat(counts(withQuorum).get("kill").tested()).isTrue();
     }

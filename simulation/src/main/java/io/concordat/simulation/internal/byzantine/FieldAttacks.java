@@ -167,7 +167,17 @@ public final class FieldAttacks {
     }
 
     private void store(String name, Object value) {
-        put(values.computeIfAbsent(pool(value, name), p -> new ArrayList<>()), value, KEPT_VALUES);
+        List<Object> kept = values.computeIfAbsent(pool(value, name), p -> new ArrayList<>());
+        if (value instanceof Bundle bundle) {
+            // Each kind has its share, or commands and queries would displace all others.
+            List<Object> alike = kept.stream()
+                    .filter(other -> ((Bundle) other).kind() == bundle.kind())
+                    .toList();
+            if (alike.size() >= KEPT_VALUES / Bundle.Kind.values().length) {
+                kept.remove(alike.get(random.below(alike.size())));
+            }
+        }
+        put(kept, value, KEPT_VALUES);
     }
 
     /** Values can replace each other when they have the same type; numbers, flags and bytes also need the same name. */
@@ -322,10 +332,17 @@ public final class FieldAttacks {
         List<Field> fields = new ArrayList<>(MessageFields.of(message, draw, Sealing.NONE));
         fields.removeIf(field -> !forges && SIGNING.contains(field.name()));
         Collections.rotate(fields, draw.below(fields.size()));
-        // Not always the one that was changed least: it may be impossible to change in this message.
-        Field field =
-                draw.chance(0.25) ? fields.get(0) : Collections.min(fields, Comparator.comparingLong(this::times));
+        if (draw.chance(0.5)) {
+            // By type first: a message has many numbers and few lists. And the field that was changed least may be
+            // impossible to change in this message.
+            List<Class<?>> types =
+                    fields.stream().<Class<?>>map(Field::type).distinct().toList();
+            Class<?> type = types.get(draw.below(types.size()));
+            fields.removeIf(field -> field.type() != type);
+        }
+        Field field = Collections.min(fields, Comparator.comparingLong(this::times));
         Change change = Change.values()[draw.below(Change.values().length)];
+        change = change == Change.MANY && field.type() == List.class ? Change.LARGEST : change;
         Reach reach = Reach.values()[draw.below(Reach.values().length)];
         long lasts = draw.chance(0.5) ? 0 : draw.between(50, 3_000) * MILLI;
         return new Attack(field.path(), change, draw.nextLong(), reach, now + lasts);

@@ -61,6 +61,12 @@ final class MessageFields {
             @Nullable Type elements,
             @Nullable Object value,
             UnaryOperator<@Nullable Object> change) {
+        Class<?> type() {
+            return value instanceof List
+                    ? List.class
+                    : value == null || value instanceof Record ? Record.class : value.getClass();
+        }
+
         String name() {
             return path.substring(path.lastIndexOf('.') + 1);
         }

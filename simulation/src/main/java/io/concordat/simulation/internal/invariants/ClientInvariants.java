@@ -1,7 +1,9 @@
 package io.concordat.simulation.internal.invariants;
 
 import io.concordat.api.Outcome;
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.Place;
 import java.util.ArrayList;
@@ -34,6 +36,10 @@ public final class ClientInvariants {
     private final Set<Bytes> ended = new HashSet<>();
     private final TreeMap<Integer, Set<Bytes>> endedBy = new TreeMap<>();
     private final TreeMap<Bytes, Long> orphaned = new TreeMap<>();
+
+    private final Set<Hash> agreed = new HashSet<>();
+    private final Map<Bytes, Long> renewed = new HashMap<>();
+    private long agreedNanos;
 
     private record Emitted(Bytes event, long clusterNanos) {}
 
@@ -134,6 +140,30 @@ public final class ClientInvariants {
         if (!ended.contains(session)) {
             orphaned.put(session, timeToLiveNanos);
         }
+    }
+
+    /** Only a request that is new may renew a session. An OPEN may have been refused before. */
+    public void agreed(long clusterNanos, List<Bundle> bundles) {
+        agreedNanos = Math.max(agreedNanos, clusterNanos);
+        for (Bundle bundle : bundles) {
+            boolean opens = bundle.kind() == Bundle.Kind.OPEN && !orphaned.containsKey(bundle.session());
+            if (!bundle.kind().asks() && (agreed.add(bundle.digest()) || opens)) {
+                renewed.put(bundle.session(), agreedNanos);
+            }
+        }
+    }
+
+    /** A command of {@code session} runs. Sessions of dead clients whose time is over have ended before it. */
+    public void executes(Bytes session, long clusterNanos) {
+        renewed.merge(session, clusterNanos, Math::max);
+        orphaned.forEach((orphan, timeToLive) -> {
+            long idle = clusterNanos - renewed.getOrDefault(orphan, clusterNanos);
+            checks.require(
+                    idle <= timeToLive,
+                    "dead-sessions-end",
+                    () -> "session " + orphan + " exists " + idle + " ns after its last request; its time to live is "
+                            + timeToLive);
+        });
     }
 
     /** {@code node} has ended the session. It must not begin again: its commands could run a second time. */

@@ -15,8 +15,12 @@ import io.concordat.simulation.Simulation;
 import io.concordat.simulation.SimulationReport;
 import io.concordat.simulation.internal.byzantine.MessageFields.BundleContents;
 import io.concordat.simulation.internal.byzantine.MessageFields.Field;
+import io.concordat.simulation.internal.byzantine.MessageFields.Framed;
+import io.concordat.transport.Frame;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The general adversary finds fields by itself, and what it sends is signed as a correct sender would sign it. */

@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.invariants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
+import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -18,6 +19,7 @@ import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.Place;
 import io.concordat.simulation.internal.invariants.Invariants.ClientKeys;
 import io.concordat.transport.Transport.Lane;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +74,19 @@ class InvariantsTest {
         kept();
         execution.advanced(8 * SECOND, 10 * SECOND);
         broken("cluster-time-advances");
+    }
+
+    @Test
+    void aSessionThatARepeatedRequestKeepsAlive() {
+        Bundle renewal =
+                Bundle.keepAlive(new Bundle.Identity(SESSION, 0, SESSION, CLIENT.publicKey()), 1, 0, 0, CLIENT::sign);
+        clients.agreed(SECOND, List.of(renewal));
+        clients.orphaned(SESSION, 2 * SECOND);
+        clients.agreed(2 * SECOND, List.of(renewal));
+        clients.executes(Bytes.utf8("another"), 2 * SECOND);
+        kept();
+        clients.executes(Bytes.utf8("another"), 4 * SECOND);
+        broken("dead-sessions-end");
     }
 
     @Test
