@@ -11,4 +11,4 @@ for run in raft pbft; do [ -f "$STATE/$run" ] || cp "$STATE/$run.part" "$STATE/$
 last() { cat "$STATE/$1" "$STATE/$1.last" 2> /dev/null | tail -n 1; }
 UNCHANGED=$(last pbft | sed -nE 's/.*"unchangedFields":\[([^]]*)\].*/\1/p' | tr -d '"')
 [ "$SCALE" = 1 ] && expect "every field was changed (not: ${UNCHANGED:-none})" test -z "$UNCHANGED"
-finish "{\"seeds\":$SEEDS,\"failures\":[$(last raft | json failures),$(last pbft | json failures)],\"unchangedFields\":\"$UNCHANGED\"}"
+finish "{\"seeds\":$SEEDS,\"failures\":[$(last raft | json failures),$(last pbft | json failures)],\"fields\":$(last pbft | json fields),\"unchangedFields\":\"$UNCHANGED\"}"

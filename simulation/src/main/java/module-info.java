@@ -4,6 +4,7 @@ module io.concordat.simulation {
     requires transitive io.concordat.engine;
     requires transitive io.concordat.pbft;
     requires transitive io.concordat.raft;
+    requires io.concordat.services;
     requires com.google.protobuf;
 
     exports io.concordat.simulation;

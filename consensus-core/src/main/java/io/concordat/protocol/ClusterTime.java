@@ -55,11 +55,11 @@ public final class ClusterTime {
     /** A batch with this time was decided. */
     public void agreed(long nanos, long now) {
         agreed = Math.max(agreed, nanos);
-        proposed = Math.max(proposed, nanos);
         if (nanos > at(now)) {
             base = nanos;
             at = now;
         }
+        proposed = Math.max(proposed, nanos);
         if (nanos > expected(now)) {
             least = nanos;
             leastAt = now;

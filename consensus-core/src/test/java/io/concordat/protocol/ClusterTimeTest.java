@@ -32,7 +32,9 @@ class ClusterTimeTest {
     @Test
     void aPrimaryNeverProposesATimeBeforeTheAgreedOne() {
         ClusterTime primary = new ClusterTime(SECOND, 0);
+        primary.acceptable(9 * SECOND, 0);
         primary.agreed(5 * SECOND, 0);
+        assertThat(primary.at(SECOND)).isEqualTo(6 * SECOND);
         primary.acceptable(2 * SECOND, 0);
 
         assertThat(primary.at(0)).isEqualTo(5 * SECOND);

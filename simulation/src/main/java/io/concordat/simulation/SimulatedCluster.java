@@ -69,7 +69,7 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         this.plan = plan;
         this.limits = SeededSettings.limits(plan, seed);
         this.nodeLimits = limits;
-        this.services = plan.services && seed % 2 == 0;
+        this.services = SeededSettings.services(plan, seed);
         this.random = new SeededRandom(seed);
 
         this.time = new VirtualTime(this);
@@ -281,7 +281,12 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
             boolean tight = plan.faults.contains(FaultKind.CLIENT_FLOOD) && random.chance(0.5);
             Limits limits = tight ? Limits.DEFAULTS.with(TIGHT) : Limits.DEFAULTS;
             // A group stores as many ended sessions as it may have open. With few, old requests meet the other defence.
-            return plan.byzantineNodes > 0 && random.chance(0.5) ? withFewSessions(limits, plan) : limits;
+            return plan.byzantineNodes > 0 && seed % 2 != 0 ? withFewSessions(limits, plan) : limits;
+        }
+
+        /** Not in the seeds with few sessions: lock clients need more. */
+        static boolean services(SimulationPlan plan, long seed) {
+            return plan.services && seed % 2 == 0;
         }
 
         /** Another number of sessions decides how many ended ones the state keeps. */

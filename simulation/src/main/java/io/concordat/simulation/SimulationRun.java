@@ -114,11 +114,12 @@ final class SimulationRun {
             awaitRemnants();
             cluster.invariants.replication.calmFrom(term());
             await("every-request-answered", () -> inFlight() == 0, () -> inFlight() + " requests are unanswered");
-            serve(clients);
-            await("replicas-whole", () -> nodes.stream().allMatch(n -> n.monitor.intact()), this::describe);
+            serve(clients, false);
             if (cluster.byzantine.any()) {
                 cluster.invariants.replication.servedAgain();
             }
+            serve(clients, true);
+            await("replicas-whole", () -> nodes.stream().allMatch(n -> n.monitor.intact()), this::describe);
             letTimePass();
             await(
                     "events-arrive",
@@ -144,16 +145,15 @@ final class SimulationRun {
                     () -> "states at " + Arrays.toString(indexes) + "; " + describe());
         }
 
-        /** Each of these clients gets a new write and a new read answered. */
-        private void serve(List<SimulatedClient> asking) {
-            int requests = 2 * asking.size();
+        /** Each of these clients gets a new write, or a new read, answered. */
+        private void serve(List<SimulatedClient> asking, boolean write) {
+            int requests = asking.size();
             served = 0;
-            asking.forEach(client -> request(client, true));
-            asking.forEach(client -> request(client, false));
+            asking.forEach(client -> request(client, write));
             // Where sessions are few, a client may have to wait until those of its ended incarnations expire.
             await(
                     "fresh-requests-served",
-                    BOUND + (cluster.services ? ServiceUser.SESSION_NANOS : 0),
+                    BOUND + (write && cluster.services ? ServiceUser.SESSION_NANOS : 0),
                     () -> served == requests,
                     () -> (requests - served) + " of " + requests + " fresh requests are not served; " + describe());
         }
@@ -175,7 +175,7 @@ final class SimulationRun {
                     () -> orphans.isEmpty() && time.now() - began >= IDLE,
                     () -> "sessions of dead clients: " + orphans.keySet());
             long passed = time.now() - began;
-            serve(clients.subList(0, 1));
+            serve(clients.subList(0, 1), true);
             if (correctLeader && term == term() && !cluster.invariants.checks.broken()) {
                 cluster.invariants.execution.advanced(cluster.invariants.execution.clusterTime() - clusterTime, passed);
             }

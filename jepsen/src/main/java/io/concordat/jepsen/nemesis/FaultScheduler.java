@@ -96,8 +96,9 @@ public final class FaultScheduler {
     }
 
     /**
-     * Blocks for {@code time} or until {@link #stop}. Faults that the user named and that had no turn by then follow one
-     * after the other, because the run would prove nothing about them. Afterwards all are healed, as far as possible.
+     * Blocks for {@code time} or until {@link #stop}. Faults that the user named and that had no turn by then follow
+     * one after the other, because the run would prove nothing about them. Afterwards all are healed, as far
+     * as possible.
      */
     public void run(Duration time) throws InterruptedException {
         intervals = Intervals.of(time);

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,6 +50,7 @@ public final class FieldAttacks {
     private static final int FLOOD = 5_000;
 
     private static final int MAX_FLOODS = 2;
+    private static final int ATTEMPTS = 4;
     private static final int MAX_ID_BYTES = 32;
     private static final double FOCUS = 0.25;
     /** After a change of these fields the sender cannot sign the message. */
@@ -61,6 +63,9 @@ public final class FieldAttacks {
 
     private final boolean focused;
     private final boolean forges;
+    /** It lets numbers drift, equally for all receivers, so that they find no contradiction. */
+    private final boolean drifts;
+
     private int floods;
     private String state = "starting";
 
@@ -91,6 +96,10 @@ public final class FieldAttacks {
         DOUBLED,
         /** A number that is greater by a power of two. */
         FURTHER,
+        /** A number that grows twice as fast as it should. */
+        RACING,
+        /** The value with which the attack began. */
+        STUCK,
         LARGEST,
         EMPTY,
         FLIPPED,
@@ -111,7 +120,7 @@ public final class FieldAttacks {
         EACH
     }
 
-    private record Attack(String path, Change change, long seed, Reach reach, long until) {
+    private record Attack(String path, @Nullable Object first, Change change, long seed, Reach reach, long until) {
         boolean reaches(int receiver) {
             return reach != (receiver % 2 == 0 ? Reach.ODD : Reach.EVEN);
         }
@@ -123,6 +132,7 @@ public final class FieldAttacks {
         this.percent = SHARES_PERCENT[random.below(SHARES_PERCENT.length)];
         this.focused = random.chance(0.4);
         this.forges = random.chance(0.5);
+        this.drifts = random.chance(0.25);
     }
 
     /** The sender has this role from now on. */
@@ -283,7 +293,15 @@ public final class FieldAttacks {
     /** For a message that the adversary has invented: an attack of its own, whatever attack is running. */
     synchronized List<Object> changedOnce(Object message, int receiver, Sealing sealing) {
         RandomSource draw = target(message).draw;
-        return draw.chance(0.5) ? List.of(message) : attacked(next(message, 0, draw), message, receiver, sealing);
+        if (draw.chance(0.5)) {
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+                List<Object> others = attacked(next(message, 0, draw), message, receiver, sealing);
+                if (others.isEmpty() || others.get(0) != message) {
+                    return others;
+                }
+            }
+        }
+        return List.of(message);
     }
 
     private List<Object> attacked(Attack attack, Object message, int receiver, Sealing sealing) {
@@ -294,7 +312,7 @@ public final class FieldAttacks {
         List<Object> others = apply(attack, message, receiver, sealing);
         if (others.isEmpty()) {
             // This change has no meaning for the field. It must not keep other attacks waiting.
-            target.running = attack.equals(target.running) ? null : target.running;
+            target.running = attack == target.running && attack.change != Change.STUCK ? null : target.running;
             return List.of(message);
         }
         target.changes++;
@@ -323,7 +341,14 @@ public final class FieldAttacks {
             floods += flood.isEmpty() ? 0 : 1;
             return flood;
         }
-        Object other = changed(field, attack.change, draw, sealing);
+        Object other;
+        if (attack.change == Change.RACING
+                && attack.first instanceof Long first
+                && field.value() instanceof Long value) {
+            other = value + (value - first) + 1;
+        } else {
+            other = attack.change == Change.STUCK ? attack.first : changed(field, attack.change, draw, sealing);
+        }
         Object whole = other == field.value() ? null : field.change().apply(other);
         return whole == null || whole.equals(message) ? List.of() : List.of(whole);
     }
@@ -331,7 +356,21 @@ public final class FieldAttacks {
     private Attack next(Object message, long now, RandomSource draw) {
         List<Field> fields = new ArrayList<>(MessageFields.of(message, draw, Sealing.NONE));
         fields.removeIf(field -> !forges && SIGNING.contains(field.name()));
-        Collections.rotate(fields, draw.below(fields.size()));
+        Collections.shuffle(fields, new Random(draw.nextLong()));
+        Field number = fields.stream()
+                .filter(field -> field.value() instanceof Long value && value > 0)
+                .findFirst()
+                .orElse(null);
+        if (drifts && number != null) {
+            Change drift = draw.chance(0.5) ? Change.RACING : Change.STUCK;
+            return new Attack(
+                    number.path(),
+                    number.value(),
+                    drift,
+                    draw.nextLong(),
+                    Reach.ALL,
+                    now + draw.between(200, 2_000) * MILLI);
+        }
         if (draw.chance(0.5)) {
             // By type first: a message has many numbers and few lists. And the field that was changed least may be
             // impossible to change in this message.
@@ -345,7 +384,7 @@ public final class FieldAttacks {
         change = change == Change.MANY && field.type() == List.class ? Change.LARGEST : change;
         Reach reach = Reach.values()[draw.below(Reach.values().length)];
         long lasts = draw.chance(0.5) ? 0 : draw.between(50, 3_000) * MILLI;
-        return new Attack(field.path(), change, draw.nextLong(), reach, now + lasts);
+        return new Attack(field.path(), field.value(), change, draw.nextLong(), reach, now + lasts);
     }
 
     private long times(Field field) {

@@ -20,6 +20,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -274,7 +275,9 @@ final class MessageFields {
     static @Nullable Object invented(Class<?> type, RandomSource random, Values values, Sealing sealing) {
         Class<?> chosen = type;
         while (chosen.isSealed()) {
-            chosen = chosen.getPermittedSubclasses()[random.below(chosen.getPermittedSubclasses().length)];
+            Class<?>[] kinds = chosen.getPermittedSubclasses();
+            Arrays.sort(kinds, Comparator.comparing(Class::getName)); // their order depends on the compiler
+            chosen = kinds[random.below(kinds.length)];
         }
         if (!chosen.isRecord() || chosen == Batch.class) {
             return null;
