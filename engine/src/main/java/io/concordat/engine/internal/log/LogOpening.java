@@ -63,6 +63,8 @@ final class LogOpening {
                 lost,
                 recovery instanceof Recovery.StateLoss);
         persist(empty, contents.restart(setup.context().epoch()), new StoredHardState(owner, hardState, boots));
+        // The other slot too: if one damaged slot could lose this start, peers would report a rollback.
+        slots.writeSynced();
         RecordLog log = new RecordLog(setup, slots, contents.tail.index(), hardState.term());
         return new OpenedLog(
                 log,

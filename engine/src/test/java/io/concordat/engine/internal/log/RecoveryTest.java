@@ -184,6 +184,16 @@ class RecoveryTest {
         }
     }
 
+    /** A peer that has met this start would otherwise take the disk for an old copy. */
+    @Test
+    void aStartSurvivesTheLossOfEitherSlot() throws Exception {
+        LogFixture.fresh(disk);
+        for (int slot = 0; slot < 2; slot++) {
+            assertThat(Watermark.decode(disk.slots(0).read(slot)).starts().boot())
+                    .isEqualTo(1);
+        }
+    }
+
     @Test
     void S05_damageInTheMiddleIsNamedAndRefused() throws Exception {
         LogFixture.fresh(disk).append(1, 5).idle();
