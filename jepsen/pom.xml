@@ -64,6 +64,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.11.2</version>
           <configuration>
             <!-- Uses the class path: on the module path, Javadoc does not find the sources of an automatic module. -->
             <legacyMode>true</legacyMode>

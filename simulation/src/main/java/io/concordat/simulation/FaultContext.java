@@ -18,7 +18,10 @@ final class FaultContext {
     final FaultRandom random;
     final FaultTally tally = new FaultTally();
     private final List<InjectedFault> list = new ArrayList<>();
+    private int faults;
+    /** Of the fault that runs now, else 0. */
     private int number;
+
     private boolean over;
 
     /** Random numbers that begin anew with each fault. */
@@ -45,12 +48,40 @@ final class FaultContext {
         this.random = new FaultRandom(cluster.random.split());
     }
 
-    /** Begins the next fault. Returns whether it may happen in this run. */
-    boolean next(RandomSource own) {
-        random.current = own;
-        number++;
+    /** Runs the next fault, unless it is left out of this run. */
+    void next(RandomSource own, Runnable inject) {
+        faults++;
         Set<Integer> only = cluster.plan.onlyFaults;
-        return only == null || only.contains(number);
+        if (only == null || only.contains(faults)) {
+            runAs(faults, own, inject);
+        }
+    }
+
+    /** A later step of the current fault. It keeps its number and its random numbers, whatever happens in between. */
+    Runnable step(Runnable later) {
+        int own = number;
+        RandomSource draws = random.current;
+        return () -> runAs(own, draws, later);
+    }
+
+    private void runAs(int fault, RandomSource draws, Runnable step) {
+        int outer = number;
+        RandomSource outerDraws = random.current;
+        number = fault;
+        random.current = draws;
+        try {
+            step.run();
+        } finally {
+            number = outer;
+            random.current = outerDraws;
+        }
+    }
+
+    /** Lists the current fault if it has not been counted: a replay needs it, because its first steps have effects. */
+    void begun(FaultKind kind) {
+        if (list.isEmpty() || list.get(list.size() - 1).number() != number) {
+            list.add(new InjectedFault(number, "preparation of " + kind.word(), cluster.time.now()));
+        }
     }
 
     List<InjectedFault> list() {
@@ -104,15 +135,16 @@ final class FaultContext {
 
     /** Runs {@code next} after a random time between the two, unless the faults have ended by then. */
     void later(long soonestMillis, long latestMillis, Runnable next) {
-        cluster.time.after(random.between(soonestMillis, latestMillis) * MILLI, null, Activity.FAULT, () -> {
+        cluster.time.after(random.between(soonestMillis, latestMillis) * MILLI, null, Activity.FAULT, step(() -> {
             if (!over) {
                 next.run();
             }
-        });
+        }));
     }
 
     void restart(SimulatedNode node, long soonestMillis, long latestMillis) {
-        cluster.restartLater(node, soonestMillis * MILLI, latestMillis * MILLI);
+        long delay = random.between(soonestMillis * MILLI, latestMillis * MILLI);
+        cluster.restartLater(node, delay, delay);
     }
 
     /**

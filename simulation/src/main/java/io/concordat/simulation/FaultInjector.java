@@ -83,9 +83,7 @@ final class FaultInjector {
     private void next() {
         cluster.time.after(schedule.between(pace / 5, pace * 2), null, Activity.FAULT, () -> {
             if (!context.over()) {
-                if (context.next(schedule.split())) {
-                    injectAny();
-                }
+                context.next(schedule.split(), this::injectAny);
                 next();
             }
         });
@@ -94,7 +92,9 @@ final class FaultInjector {
     /** If a fault is not possible now, another one is tried. */
     private void injectAny() {
         for (int attempt = 0; attempt < 5; attempt++) {
-            if (inject(kinds.get(random.below(kinds.size())))) {
+            FaultKind kind = kinds.get(random.below(kinds.size()));
+            if (inject(kind)) {
+                context.begun(kind);
                 return;
             }
         }
@@ -150,7 +150,7 @@ final class FaultInjector {
             return false;
         }
         // So few effects that some crashes happen while the node starts.
-        node.incarnation().crashAfter(random.nextLong(60), () -> crash(kind, node, power));
+        node.incarnation().crashAfter(random.nextLong(60), context.step(() -> crash(kind, node, power)));
         return true;
     }
 

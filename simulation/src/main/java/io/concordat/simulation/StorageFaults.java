@@ -208,8 +208,7 @@ final class StorageFaults {
         node.crash();
         node.disk.wipe();
         // Backups of other nodes name incarnations that the new disk has not recorded: a restore would cost two
-        // replicas
-        // their state at once.
+        // replicas their state at once.
         backups.clear();
         stateLost(node);
     }

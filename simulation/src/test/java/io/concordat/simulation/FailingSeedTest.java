@@ -10,18 +10,23 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed run shrinks to what it needs, and is replayed by the numbers of its faults. */
 class FailingSeedTest {
     private final Simulation simulation = Simulation.of(new RaftFactory()).time(Duration.ofSeconds(4));
 
-    @Test
-    void aRunWithAllItsFaultsByNumberIsTheSameRun() {
-        SimulationResult run = simulation.time(Duration.ofSeconds(10)).run(3);
+    /** Some of these faults happen long after they were prepared, and some never. */
+    @ParameterizedTest
+    @ValueSource(strings = {"all", "rollback,crash-mid-step,restart-storm"})
+    void aRunWithAllItsFaultsByNumberIsTheSameRun(String faults) {
+        Simulation whole = simulation.faults(faults).time(Duration.ofSeconds(10));
+        SimulationResult run = whole.run(3);
         Set<Integer> numbers =
                 run.faultList().stream().map(InjectedFault::number).collect(Collectors.toSet());
         assertThat(numbers).hasSizeGreaterThan(2);
-        Simulation again = simulation.time(Duration.ofSeconds(10)).onlyFaults(numbers);
+        Simulation again = whole.onlyFaults(numbers);
         assertThat(again.run(3).traceHash()).isEqualTo(run.traceHash());
         assertThat(simulation.onlyFaults(Set.of()).run(3).faultList()).isEmpty();
     }

@@ -161,6 +161,12 @@ public final class SimCommand extends ResultCommand {
             description = "How many are Byzantine (default f, the most that PBFT tolerates; f+1 must fail).")
     private @Nullable Integer byzantineNodes;
 
+    /** The name of earlier versions. */
+    @Option(names = "--liars", hidden = true)
+    private void byzantineNodes(int number) {
+        byzantineNodes = number;
+    }
+
     @Option(names = "--real-signatures", description = "Ed25519 instead of keyed hashes that cost nothing.")
     private boolean realSignatures;
 
