@@ -122,8 +122,7 @@ public final class Main implements Runnable {
         }
         if (args.length > 2 && args[0].matches("-o.*|--output.*")) {
             return failed(
-                    CommandFailed.usage(
-                            "'" + args[0] + "' precedes the command", "options of a command stand behind the command"),
+                    CommandFailed.usage("'" + args[0] + "' precedes the command", "put the options after the command"),
                     args);
         }
         // Only the command that is asked for is set up: reflecting on all of them takes longer than most of them run.

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * next bundle, so batches grow with the load. After a failure, all commands without a result are sent again in order.
  */
 public final class ClientSession {
-    private static final int MOST_IN_FLIGHT = 2;
+    private static final int MAX_IN_FLIGHT = 2;
 
     private final ClusterClient client;
     private final Listener listener;
@@ -41,7 +41,7 @@ public final class ClientSession {
     private final AtomicLong held = new AtomicLong();
     private final CommandWindow window;
     final SessionControl control;
-    private final List<InFlight> inFlight = new ArrayList<>(MOST_IN_FLIGHT);
+    private final List<InFlight> inFlight = new ArrayList<>(MAX_IN_FLIGHT);
     /** Timed out, but an answer may still arrive. */
     private final List<InFlight> overdue = new ArrayList<>();
 
@@ -179,7 +179,7 @@ public final class ClientSession {
     }
 
     private void sendWhatIsDue() {
-        boolean commands = control.isOpen && !goBack && inFlight.size() < MOST_IN_FLIGHT && window.hasUnsent();
+        boolean commands = control.isOpen && !goBack && inFlight.size() < MAX_IN_FLIGHT && window.hasUnsent();
         Bundle due = control.due(window, events.acknowledged());
         if (!commands && due == null) {
             return;
@@ -192,7 +192,7 @@ public final class ClientSession {
             leader.send(frame(due, giveUpAt()));
             control.sent(leader, due.kind());
         }
-        while (commands && inFlight.size() < MOST_IN_FLIGHT && flow.admits(this)) {
+        while (commands && inFlight.size() < MAX_IN_FLIGHT && flow.admits(this)) {
             CommandWindow.Sending next = window.nextSending();
             if (next == null) {
                 break;

@@ -21,7 +21,7 @@ final class FlowControl {
     private static final long BATCHES_IN_FLIGHT = 4;
 
     private static final int RETRY_COST = 10;
-    private static final int MOST_TOKENS = 20 * RETRY_COST;
+    private static final int MAX_TOKENS = 20 * RETRY_COST;
 
     private final Loop loop;
     private final long most;
@@ -30,7 +30,7 @@ final class FlowControl {
     private long inFlight;
     private @Nullable ClientSession turn;
     private boolean wakingNext;
-    private int retryTokens = MOST_TOKENS;
+    private int retryTokens = MAX_TOKENS;
 
     /** The bound is four batches; one bundle may exceed it. */
     FlowControl(Loop loop, Limits limits) {
@@ -83,7 +83,7 @@ final class FlowControl {
 
     /** Each success pays for a tenth of a retry. */
     void succeeded() {
-        retryTokens = Math.min(MOST_TOKENS, retryTokens + 1);
+        retryTokens = Math.min(MAX_TOKENS, retryTokens + 1);
     }
 
     /** Whether the budget pays for a quick retry. */
@@ -131,7 +131,7 @@ final class FlowControl {
 
     /** Doubling pauses, each drawn from the upper half, so that clients that failed together do not retry together. */
     static final class Backoff {
-        private static final int MOST_DOUBLINGS = 20;
+        private static final int MAX_DOUBLINGS = 20;
         private final long first;
         private final RandomSource random;
 
@@ -142,7 +142,7 @@ final class FlowControl {
 
         /** Nanoseconds to wait after the {@code failures}-th failure in a row, at most {@code longest}. */
         long delay(int failures, long longest) {
-            long full = Math.min(longest, first << Math.min(MOST_DOUBLINGS, Math.max(0, failures - 1)));
+            long full = Math.min(longest, first << Math.min(MAX_DOUBLINGS, Math.max(0, failures - 1)));
             return full / 2 + random.nextLong(full / 2 + 1);
         }
 

@@ -36,13 +36,13 @@ final class QuorumConnection extends Connection {
      * The bound on one member's unconfirmed answers: the events that a session may have unacknowledged. A member that
      * sends more displaces only its own.
      */
-    private static final int MOST_PENDING = 32_768;
+    private static final int MAX_PENDING = 32_768;
 
-    private static final int MOST_DECIDED = 4_096;
+    private static final int MAX_DECIDED = 4_096;
 
     private final PrimaryFirst primaryFirst;
     private final SortedMap<Integer, Map<Hash, Boolean>> pending = new TreeMap<>();
-    private final Map<Subject, Boolean> decided = bounded(MOST_DECIDED);
+    private final Map<Subject, Boolean> decided = bounded(MAX_DECIDED);
 
     /** Identifies what was asked, to ignore answers after the first decision. */
     private record Subject(Bytes session, long number, int count) {}
@@ -128,7 +128,7 @@ final class QuorumConnection extends Connection {
 
     /** Each member counts once per answer (P57). */
     private boolean agreed(int member, Hash answer) {
-        pending.computeIfAbsent(member, m -> bounded(MOST_PENDING)).put(answer, true);
+        pending.computeIfAbsent(member, m -> bounded(MAX_PENDING)).put(answer, true);
         int same = 0;
         for (Map<Hash, Boolean> answers : pending.values()) {
             same += answers.containsKey(answer) ? 1 : 0;

@@ -26,7 +26,7 @@ public interface Node extends AutoCloseable {
     /**
      * Hands everything that this member executes in {@code group} to {@code listener}: for caches, live updates and
      * exports. The newest changes are kept in memory ({@code changes.kept-bytes}), also those that a start executes
-     * again from its log, so that a program can continue behind the last index it has seen.
+     * again from its log, so that a program can continue after the last index it has seen.
      *
      * @param afterIndex of the last changes that are known; 0 for all from the beginning
      * @return ends it when closed

@@ -13,7 +13,7 @@ import java.util.Optional;
  * therefore canonical: members are ordered by number, clients by key.
  */
 public record Membership(long epoch, List<Member> members, List<Bytes> clientKeys, List<Bytes> adminKeys) {
-    private static final int MOST = 1_024;
+    private static final int MAX = 1_024;
 
     public Membership(long epoch, List<Member> members, List<Bytes> clientKeys) {
         this(epoch, members, clientKeys, List.of());
@@ -70,8 +70,8 @@ public record Membership(long epoch, List<Member> members, List<Bytes> clientKey
     }
 
     private static <T> List<T> bounded(List<T> keys) throws MalformedException {
-        if (keys.size() > MOST) {
-            throw new MalformedException("membership lists " + keys.size() + " keys, the limit is " + MOST);
+        if (keys.size() > MAX) {
+            throw new MalformedException("membership lists " + keys.size() + " keys, the limit is " + MAX);
         }
         return keys;
     }

@@ -102,12 +102,12 @@ public interface Verifier {
     }
 
     /**
-     * Verifies each signature once, because certificates and batches repeat them. Caches the last {@value #MOST} valid
+     * Verifies each signature once, because certificates and batches repeat them. Caches the last {@value #MAX} valid
      * ones by the digest of key, message and signature. Invalid ones are not cached, because correct nodes do not send
      * them. Thread-safe.
      */
     static final class CachingVerifier implements Verifier {
-        private static final int MOST = 1 << 15;
+        private static final int MAX = 1 << 15;
 
         private final Verifier verifier;
         private final Map<Hash, Boolean> right = new LinkedHashMap<>(1_024, 0.75f, false) {
@@ -115,7 +115,7 @@ public interface Verifier {
 
             @Override
             protected boolean removeEldestEntry(Map.Entry<Hash, Boolean> eldest) {
-                return size() > MOST;
+                return size() > MAX;
             }
         };
 

@@ -53,13 +53,17 @@ public enum ErrorCode {
             "Delete what is not needed; see limits.state-bytes and limits.state-bytes-per-client."),
     CAS_MISMATCH(Outcome.REFUSED, false, 5, "The value found is not the value expected.", "Read it and try again."),
     COUNTER_OVERFLOW(
-            Outcome.REFUSED, false, 5, "The sum exceeds the 64-bit range.", "Use a smaller step, or set the counter."),
+            Outcome.REFUSED,
+            false,
+            5,
+            "The sum is outside the given bounds or the 64-bit range.",
+            "Use a smaller step, or set the counter."),
     LOCK_BUSY(Outcome.REFUSED, false, 5, "Another owner holds the lock.", "Wait longer, or ask `lock info`."),
     QUEUE_SHARE(
             Outcome.REFUSED,
             false,
             5,
-            "This client waits for locks so often already that the remaining places are kept for others.",
+            "This client has too many queued lock requests.",
             "Wait for fewer locks at a time."),
     NOT_HELD(
             Outcome.REFUSED,
@@ -154,7 +158,7 @@ public enum ErrorCode {
         UNKNOWN
     }
 
-    private static final int MOST_NAME_BYTES = 64;
+    private static final int MAX_NAME_BYTES = 64;
 
     private final Outcome outcome;
     private final boolean retryable;
@@ -182,7 +186,7 @@ public enum ErrorCode {
 
     /** Reads the name of a code, with which a message ends. */
     public static ErrorCode last(ByteReader in) throws MalformedException {
-        if (in.remaining() > MOST_NAME_BYTES) {
+        if (in.remaining() > MAX_NAME_BYTES) {
             throw new MalformedException("an error code of " + in.remaining() + " bytes");
         }
         String name = in.raw(in.remaining()).toUtf8();

@@ -43,7 +43,7 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
         ByteReader in = new ByteReader(payload);
         long index = in.u64();
         long epoch = in.u64();
-        Membership membership = Membership.decode(in.sized(SnapshotMark.MOST_MEMBERSHIP));
+        Membership membership = Membership.decode(in.sized(SnapshotMark.MAX_MEMBERSHIP));
         SnapshotMark snapshot = SnapshotMark.decode(in);
         in.end();
         if (index < 0 || index > snapshot.index()) {
@@ -53,13 +53,13 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
     }
 
     /**
-     * Decides how much of the log to keep behind the newest snapshot. The part after the previous snapshot is always
+     * Decides how much of the log to keep before the newest snapshot. The part after the previous snapshot is always
      * kept, in case the newest one is damaged, and for members that were disconnected briefly. More is kept for
      * connected members that need it, within a bound in bytes. A log begins only where a snapshot ends. Confined to one
      * loop.
      */
     public static final class Retention {
-        private static final int MOST = 1_024;
+        private static final int MAX = 1_024;
 
         private final ArrayDeque<Place> snapshots = new ArrayDeque<>();
         private final long maxBytes;
@@ -93,7 +93,7 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
             LogTail chosen = boundary;
             while (snapshots.size() > 1) {
                 Place oldest = snapshots.getFirst();
-                boolean bearable = appended - oldest.appended() < maxBytes && snapshots.size() <= MOST;
+                boolean bearable = appended - oldest.appended() < maxBytes && snapshots.size() <= MAX;
                 if (oldest.at().index() > needed && bearable) {
                     break;
                 }

@@ -7,7 +7,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import org.jspecify.annotations.Nullable;
 
-/** Which messages are promises, and what must be durable at the sender before they leave. Used by audits in tests. */
+/** Which messages are promises, and what must be durable at the sender before they leave. */
 public interface PromiseRules {
     /** Whether messages of {@code kind} can be promises; others are not decoded for an audit. */
     default boolean concerns(int kind) {

@@ -36,10 +36,10 @@ public record Receipt(
         Outcome outcome,
         List<SignedReply> replies) {
     /** The longest accepted certificate, in bytes: enough for more than a thousand members. */
-    public static final int MOST_CERTIFICATE = 256 << 10;
+    public static final int MAX_CERTIFICATE = 256 << 10;
 
     private static final int VERSION = 1;
-    private static final int MOST_REPLIES = 1_024;
+    private static final int MAX_REPLIES = 1_024;
     private static final Bytes DOMAIN = Bytes.utf8("concordat/receipt/1\n");
 
     /**
@@ -117,11 +117,11 @@ public record Receipt(
         long wall = in.u64();
         List<Hash> digests = in.list(Hash.LENGTH, each -> new Hash(each.raw(Hash.LENGTH)));
         Place place = new Place(index, proposed, wall, digests);
-        Bytes certificate = in.sized(MOST_CERTIFICATE);
+        Bytes certificate = in.sized(MAX_CERTIFICATE);
         Outcome outcome = new Outcome(in.flag(), in.sized(in.remaining()));
         List<SignedReply> replies = in.list(68, each -> new SignedReply(each.u32(), each.raw(64)));
         in.end();
-        if (replies.size() > MOST_REPLIES) {
+        if (replies.size() > MAX_REPLIES) {
             throw new MalformedException(replies.size() + " replies");
         }
         return new Receipt(context, bundle, number, place, certificate, outcome, replies);

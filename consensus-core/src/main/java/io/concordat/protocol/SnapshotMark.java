@@ -14,7 +14,7 @@ import io.concordat.protocol.LogWrite.LogTail;
  * @param clusterNanos the cluster time of its state; later batches must not be earlier
  */
 public record SnapshotMark(SnapshotId id, Membership membership, long clusterNanos) {
-    static final int MOST_MEMBERSHIP = 1 << 18;
+    static final int MAX_MEMBERSHIP = 1 << 18;
 
     public long index() {
         return id.index();
@@ -26,7 +26,7 @@ public record SnapshotMark(SnapshotId id, Membership membership, long clusterNan
 
     public static SnapshotMark decode(ByteReader in) throws MalformedException {
         SnapshotId id = SnapshotId.decode(in);
-        return new SnapshotMark(id, Membership.decode(in.sized(MOST_MEMBERSHIP)), in.u64());
+        return new SnapshotMark(id, Membership.decode(in.sized(MAX_MEMBERSHIP)), in.u64());
     }
 
     /**
@@ -41,11 +41,11 @@ public record SnapshotMark(SnapshotId id, Membership membership, long clusterNan
     public record SnapshotId(long index, long term, Hash hash, Hash root, Hash manifest, long bytes, int chunks) {
         public static final int CHUNK_BYTES = 1 << 20;
         /** At most 1,024 sections of keyed state, and one for the machine's own structure. */
-        public static final int MOST_SECTIONS = 1_024 + 1;
+        public static final int MAX_SECTIONS = 1_024 + 1;
 
         /** The highest number of chunks for this size: the last chunk of each section may be short. */
         public static long mostChunks(long bytes) {
-            return bytes / CHUNK_BYTES + MOST_SECTIONS;
+            return bytes / CHUNK_BYTES + MAX_SECTIONS;
         }
 
         /** The position after which a log continues from this snapshot. */

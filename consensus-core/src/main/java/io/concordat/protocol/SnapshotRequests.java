@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Confined to one loop.
  */
 public final class SnapshotRequests {
-    private static final int MOST = 64;
+    private static final int MAX = 64;
 
     private final Consumer<Effect> out;
     private final TreeMap<Long, Long> waiting = new TreeMap<>();
@@ -21,7 +21,7 @@ public final class SnapshotRequests {
 
     /** Returns whether the request was accepted. A snapshot at {@code index} or later completes it. */
     public boolean asked(long requestId, long index) {
-        if (waiting.size() >= MOST) {
+        if (waiting.size() >= MAX) {
             out.accept(new Effect.AdminDone(
                     requestId, new Outcome.Refused(ErrorCode.BUSY, "too many requests wait for a snapshot")));
             return false;

@@ -15,7 +15,7 @@ public final class ProofFrames {
     private static final int RECEIPT = 1;
     private static final int EVIDENCE = 2;
     private static final int SESSION_LENGTH = 16;
-    private static final int MOST_TEXT = 1_024;
+    private static final int MAX_TEXT = 1_024;
 
     private ProofFrames() {}
 
@@ -74,7 +74,7 @@ public final class ProofFrames {
     private static Frame reply(int group, long id, String error, String message, Bytes proof) {
         Bytes text = Bytes.utf8(message);
         ByteWriter out = new ByteWriter(64).u64(id).sized(Bytes.utf8(error));
-        out.sized(text.slice(0, Math.min(text.length(), MOST_TEXT)));
+        out.sized(text.slice(0, Math.min(text.length(), MAX_TEXT)));
         return Frame.of(Frame.Kind.PROOF_REPLY, group, out.toBytes(), proof);
     }
 
@@ -84,8 +84,8 @@ public final class ProofFrames {
                 frame.header(),
                 in -> new Reply(
                         in.u64(),
-                        in.sized(MOST_TEXT).toUtf8(),
-                        in.sized(MOST_TEXT).toUtf8(),
+                        in.sized(MAX_TEXT).toUtf8(),
+                        in.sized(MAX_TEXT).toUtf8(),
                         proof));
     }
 }

@@ -369,7 +369,10 @@ public final class ReplicaHost implements AutoCloseable {
             }
             if (now != full) {
                 full = now;
-                LOG.warn(now ? "the disk is full but for its reserve: no writes" : "the disk has room again");
+                LOG.warn(
+                        now
+                                ? "Free space is below disk.reserve. Writes are refused until space is freed."
+                                : "the disk has room again");
                 changed.accept(now);
             }
             loop.schedule(PERIOD_NANOS, this::start);

@@ -255,7 +255,7 @@ final class ClientPort implements PortRole {
             if (cause instanceof MalformedException || cause instanceof DecoderException) {
                 counters.malformed.increment();
             } else if (!(cause instanceof IOException) && counters.mayLog()) {
-                LOG.error("client {}", channel.remoteAddress(), cause);
+                LOG.error("The connection from client {} has failed and is closed.", channel.remoteAddress(), cause);
             }
             Endpoint.stopReading(channel);
             close(cause.toString());

@@ -43,7 +43,7 @@ record Hello(
         Bytes key) {
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
-    private static final int MOST_KEYS = 128;
+    private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
     private static final Pattern VALUE = Pattern.compile("[ -~]{0,64}");
     static final PeerHello NO_FACTS = new PeerHello(SignedStart.NONE, SignedStart.NONE);
@@ -138,7 +138,7 @@ record Hello(
 
     /** Keys and values go to logs as they are. */
     private static SortedMap<String, String> configuration(Map<String, String> wire) throws MalformedException {
-        if (wire.size() > MOST_KEYS) {
+        if (wire.size() > MAX_KEYS) {
             throw new MalformedException("hello: a configuration of " + wire.size() + " keys");
         }
         for (Map.Entry<String, String> entry : wire.entrySet()) {

@@ -177,7 +177,7 @@ public final class NettyDialer implements ClientDialer {
             if (!(cause instanceof IOException
                     || cause instanceof MalformedException
                     || cause instanceof DecoderException)) {
-                LOG.error("connection to {}", channel.remoteAddress(), cause);
+                LOG.error("The connection to {} has failed and is closed.", channel.remoteAddress(), cause);
             }
             reason = ClientHandshake.explain(cause);
             Endpoint.stopReading(channel);

@@ -312,7 +312,7 @@ final class PeerLink {
                 counters.malformed.increment();
                 closedByUs = true;
             } else if (!(cause instanceof IOException)) {
-                LOG.error("node {} lane {}", link.node(), lane, cause);
+                LOG.error("The connection to node {} has failed on lane {} and is closed.", link.node(), lane, cause);
                 closedByUs = true;
             } else if (String.valueOf(cause.getMessage()).contains("timed out")) {
                 // Only this kernel gave up; the other one has not reported that the process has ended.

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Makes a cluster's directory: the agreed facts, two clients, and a self-contained directory per node. Everything is
+ * Makes a cluster's directory: cluster.toml, two clients, and a self-contained directory per node. Everything is
  * checked before the first file is written.
  *
  * @param hosts one for all nodes, or one per node

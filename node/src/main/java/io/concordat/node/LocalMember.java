@@ -116,7 +116,7 @@ final class LocalMember extends HostedNode {
         return member;
     }
 
-    /** A longer replay continues behind the first commands; a failed one is reported to the caller now. */
+    /** A longer replay continues after the first commands; a failed one is reported to the caller now. */
     private void awaitReplay(CompletableFuture<String> failure, Duration timeout) throws StartRefused {
         try {
             CompletableFuture.anyOf(failure, host.replayed()).get(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -109,7 +109,7 @@ public final class NodeMain {
         /** System property: the file that stdout and stderr of this process go to. */
         static final String FILE = "concordat.log.file";
 
-        private static final long MOST_BYTES = 16 << 20;
+        private static final long MAX_BYTES = 16 << 20;
         private static final long PERIOD_MILLIS = 10_000;
 
         private LogRotation() {}
@@ -123,7 +123,7 @@ public final class NodeMain {
                                 new TimerTask() {
                                     @Override
                                     public void run() {
-                                        rotate(Path.of(file), MOST_BYTES);
+                                        rotate(Path.of(file), MAX_BYTES);
                                     }
                                 },
                                 0,

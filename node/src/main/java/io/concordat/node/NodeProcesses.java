@@ -38,7 +38,7 @@ public final class NodeProcesses {
 
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
     private static final int LAST_LINES = 12;
-    private static final int MOST_READ = 1 << 20;
+    private static final int MAX_READ = 1 << 20;
     /** The kernel gives start times relative to a boot time that it rounds to seconds. */
     private static final Duration START_TIME_ERROR = Duration.ofSeconds(2);
 
@@ -209,10 +209,10 @@ public final class NodeProcesses {
         return end(log(starting.node), Files.size(log(starting.node)) - starting.logFrom);
     }
 
-    /** The last {@code bytes} of a log that may have grown for years, and never more than {@link #MOST_READ}. */
+    /** The last {@code bytes} of a log that may have grown for years, and never more than {@link #MAX_READ}. */
     private static String end(Path log, long bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(log)) {
-            long length = Math.min(Math.max(0, bytes), Math.min(channel.size(), MOST_READ));
+            long length = Math.min(Math.max(0, bytes), Math.min(channel.size(), MAX_READ));
             channel.position(channel.size() - length);
             return new String(Channels.newInputStream(channel).readNBytes((int) length), StandardCharsets.UTF_8);
         }
@@ -221,7 +221,7 @@ public final class NodeProcesses {
     /** The end of a node's log. */
     public String lastLines(int node) throws IOException {
         List<String> lines =
-                Files.exists(log(node)) ? end(log(node), MOST_READ).lines().toList() : List.of();
+                Files.exists(log(node)) ? end(log(node), MAX_READ).lines().toList() : List.of();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
     }
 

@@ -199,7 +199,7 @@ class LockClientTest {
         long until = System.nanoTime() + held.remaining().toNanos();
         node.close();
         assertThat(lost.await(5, SECONDS)).isTrue();
-        // Renewals that were under way may have moved the end, never beyond a lease from the node's end.
+        // Renewals that were in progress may have moved the end, never beyond a lease from the node's end.
         assertThat(System.nanoTime()).isLessThan(until + 1_000_000_000L);
         assertThat(held.isHeld()).isFalse();
         assertThat(held.remaining()).isZero();

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Each vote is written together with the proposal or certificate that it relies on. {@link
- * io.concordat.protocol.StepOutput} sends it after that write is synced.
+ * io.concordat.protocol.StepOutput} makes one write of a whole step and sends the vote after that write is synced,
+ * whatever the order of the calls within the step.
  */
 final class Agreement {
     private final PbftCore core;
@@ -322,7 +323,7 @@ final class Agreement {
             slot.ownPrepare(prepare);
             core.out.sendAfterSync(new Vote(prepare));
         }
-        core.out.write(OwnVoteStore.accepted(proposal, prepare));
+        core.out.write(PbftRecords.accepted(proposal, prepare));
         if (core.view.votes()) {
             progress(slot);
         }
@@ -338,13 +339,13 @@ final class Agreement {
             return;
         }
         if (slot.index() <= execution.executed()) {
-            core.out.write(OwnVoteStore.otherBody(next, batch));
+            core.out.write(PbftRecords.otherBody(next, batch));
             return;
         }
         PreparedCertificate prepared = slot.prepared();
         Batch body = prepared == null ? null : slot.body(prepared.digest());
         if (prepared != null && body != null && !prepared.digest().equals(next.digest())) {
-            core.out.write(OwnVoteStore.otherBody(prepared.proposal(), body));
+            core.out.write(PbftRecords.otherBody(prepared.proposal(), body));
         }
         core.out.write(RecordOp.Put.body(next.digest(), batch));
         slot.stored(next.digest());
@@ -391,7 +392,7 @@ final class Agreement {
                 new PreparedCertificate(proposal, prepares.subList(0, core.quorums.prepares()));
         slot.prepared(certificate);
         Statement commit = core.sign(Phase.COMMIT, view, slot.index(), proposal.digest());
-        slot.ownCommit(commit, core.out.write(OwnVoteStore.prepared(certificate, commit)));
+        slot.ownCommit(commit, core.out.write(PbftRecords.prepared(certificate, commit)));
         core.out.sendAfterSync(new Vote(commit));
     }
 

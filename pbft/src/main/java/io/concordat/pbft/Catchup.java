@@ -44,7 +44,7 @@ final class Catchup {
     private static final int FETCHES_AT_ONCE = 4;
     private static final int IDLE_BEATS = 5;
     private static final int EMPTY_WINDOWS = 4;
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private final PbftCore core;
     private final SlotExecution execution;
@@ -403,8 +403,8 @@ final class Catchup {
         peer.servedAt = core.now();
         serving = new Serving(to, peer);
         long end = Math.min(last, from + SLOTS_AT_ONCE - 1);
-        core.out.add(new Effect.ReadLog(SERVE, from, end, MOST_BYTES));
-        core.out.add(new Effect.ReadRecords(SERVE, RecordKind.CERTIFICATE, from, end, MOST_BYTES));
+        core.out.add(new Effect.ReadLog(SERVE, from, end, MAX_BYTES));
+        core.out.add(new Effect.ReadRecords(SERVE, RecordKind.CERTIFICATE, from, end, MAX_BYTES));
     }
 
     void logRead(List<LogEntry> entries) {

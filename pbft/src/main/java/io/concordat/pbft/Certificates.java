@@ -67,7 +67,7 @@ public final class Certificates {
     public record Statement(Phase phase, long view, long index, Hash digest, int signer, Bytes signature) {
         static final int LENGTH = 117;
         /** Highest valid view and index. Far below overflow, so that arithmetic on hostile values is safe. */
-        static final long MOST = 1L << 62;
+        static final long MAX = 1L << 62;
 
         private static final Bytes DOMAIN = Bytes.utf8("concordat/pbft/1\n");
 
@@ -109,7 +109,7 @@ public final class Certificates {
             Hash digest = new Hash(in.raw(Hash.LENGTH));
             int signer = in.u32();
             Bytes signature = in.raw(64);
-            if (view < 0 || view > MOST || index < 0 || index > MOST || signer <= 0) {
+            if (view < 0 || view > MAX || index < 0 || index > MAX || signer <= 0) {
                 throw new MalformedException(phase + " in view " + view + " for slot " + index + " by " + signer);
             }
             return new Statement(phase, view, index, digest, signer, signature);
@@ -135,7 +135,7 @@ public final class Certificates {
      * A VIEW-CHANGE carries one for every slot that may have been committed.
      */
     public record PreparedCertificate(Statement proposal, List<Statement> prepares) implements Certificate {
-        static final int LEAST_LENGTH = Statement.LENGTH + 4;
+        static final int MIN_LENGTH = Statement.LENGTH + 4;
 
         public PreparedCertificate {
             prepares = List.copyOf(prepares);
@@ -247,7 +247,7 @@ public final class Certificates {
         /** Reads the size of a state. */
         static long size(ByteReader in) throws MalformedException {
             long bytes = in.u64();
-            if (bytes < 0 || bytes > Statement.MOST) {
+            if (bytes < 0 || bytes > Statement.MAX) {
                 throw new MalformedException("a state of " + bytes + " bytes");
             }
             return bytes;
@@ -255,7 +255,7 @@ public final class Certificates {
 
         static CheckpointCertificate decode(ByteReader in) throws MalformedException {
             long index = in.u64();
-            if (index < 1 || index > Statement.MOST) {
+            if (index < 1 || index > Statement.MAX) {
                 throw new MalformedException("a checkpoint at " + index);
             }
             Hash chain = new Hash(in.raw(Hash.LENGTH));

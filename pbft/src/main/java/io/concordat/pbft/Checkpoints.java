@@ -22,7 +22,7 @@ final class Checkpoints {
     /** A replica that is far ahead can send proofs instead of its own CHECKPOINTs. */
     private static final int KEPT_PER_MEMBER = 4;
     /** Proofs wait until the snapshot of their index is written, which may take minutes. */
-    private static final int MOST_PROVED = 4_096;
+    private static final int MAX_PROVED = 4_096;
 
     private final PbftCore core;
     private final SlotExecution execution;
@@ -82,7 +82,7 @@ final class Checkpoints {
         if (!core.view.silent()) {
             Hash digest = CheckpointCertificate.digest(index, chain, root, bytes);
             Checkpoint own = new Checkpoint(core.sign(Phase.CHECKPOINT, 0, index, digest), chain, root, bytes);
-            core.out.write(OwnVoteStore.checkpoint(own));
+            core.out.write(PbftRecords.checkpoint(own));
             core.out.sendAfterSync(own);
             add(own);
         }
@@ -144,7 +144,7 @@ final class Checkpoints {
 
     private void storeProof(CheckpointCertificate certificate) {
         proved.put(certificate.index(), certificate);
-        if (proved.size() > MOST_PROVED) {
+        if (proved.size() > MAX_PROVED) {
             proved.pollFirstEntry();
         }
         if (certificate.index() > highestProved()) {
@@ -193,8 +193,8 @@ final class Checkpoints {
 
     private void adopt(CheckpointCertificate next) {
         stable = next;
-        core.out.write(OwnVoteStore.stable(next));
-        core.out.write(OwnVoteStore.deleteSlots(stableIndex() + 1, next.index()));
+        core.out.write(PbftRecords.stable(next));
+        core.out.write(PbftRecords.deleteSlots(stableIndex() + 1, next.index()));
         core.slots.raise(next.index());
         core.guard.close(next.index());
         execution.dropChains(next.index());

@@ -44,15 +44,15 @@ import org.jspecify.annotations.Nullable;
  * @param checks null for auditors, which need no signature checks
  */
 record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
-    private static final int MOST_BODY = 64 << 10;
+    private static final int MAX_BODY = 64 << 10;
 
     @Override
     public PbftMessage decode(Input from) throws MalformedException, BadSignatureException {
         // A signature of one epoch is not valid in another.
         require(checks == null || checks.attestation().context().equals(from.context()), "this group and its epoch");
-        require(from.term() >= 0 && from.term() <= Statement.MOST, "a view in 0..2^62");
-        require(from.index() >= 0 && from.index() <= Statement.MOST, "an index in 0..2^62");
-        require(from.body().length() <= MOST_BODY, "a body of at most " + MOST_BODY + " bytes");
+        require(from.term() >= 0 && from.term() <= Statement.MAX, "a view in 0..2^62");
+        require(from.index() >= 0 && from.index() <= Statement.MAX, "an index in 0..2^62");
+        require(from.body().length() <= MAX_BODY, "a body of at most " + MAX_BODY + " bytes");
         ByteReader in = new ByteReader(from.body());
         PbftMessage message = decode(from, in);
         in.end();
@@ -135,7 +135,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         long stable = in.u64();
         long time = in.u64();
         int flags = in.u8();
-        require(stable >= 0 && stable <= Statement.MOST && time >= 0 && flags < 16, "a beat");
+        require(stable >= 0 && stable <= Statement.MAX && time >= 0 && flags < 16, "a beat");
         return new Beat(
                 from.term(),
                 from.index(),

@@ -33,13 +33,13 @@ record PbftConfig(
         int readBytes,
         long trailingBytes) {
     /** Bounds the timeout, so that a healed group does not wait for minutes (Besu's rounds grew to 4,096 s). */
-    private static final int MOST_DOUBLINGS = 4;
+    private static final int MAX_DOUBLINGS = 4;
 
     private static final long BEAT_NANOS = 100_000_000;
     /** The window is twice as large and must have room for the open proposals. */
-    private static final int LEAST_CHECKPOINT_EVERY = 8;
+    private static final int MIN_CHECKPOINT_EVERY = 8;
 
-    private static final int MOST_CHECKPOINT_EVERY = 1_024;
+    private static final int MAX_CHECKPOINT_EVERY = 1_024;
     private static final int OPEN = 4;
     /** An upper bound for what a frame adds to a message. */
     private static final int FRAME_HEADER = 1_024;
@@ -49,7 +49,7 @@ record PbftConfig(
         long request = settings.durationNanos("pbft.request-timeout", "2s");
         return new PbftConfig(
                 request,
-                request << MOST_DOUBLINGS,
+                request << MAX_DOUBLINGS,
                 Math.min(BEAT_NANOS, request / 4),
                 every,
                 2 * every,
@@ -59,7 +59,7 @@ record PbftConfig(
     }
 
     static int checkpointEvery(Settings settings) {
-        return (int) settings.number("pbft.checkpoint-interval", 64, LEAST_CHECKPOINT_EVERY, MOST_CHECKPOINT_EVERY);
+        return (int) settings.number("pbft.checkpoint-interval", 64, MIN_CHECKPOINT_EVERY, MAX_CHECKPOINT_EVERY);
     }
 
     /** The length of the longest NEW-VIEW: a quorum of VIEW-CHANGEs, each with a certificate for every slot. */
@@ -67,7 +67,7 @@ record PbftConfig(
         long quorum = quorums.quorum();
         long list = 4;
         long checkpoint = CheckpointCertificate.FIXED_LENGTH + quorum * Statement.LENGTH;
-        long prepared = PreparedCertificate.LEAST_LENGTH + quorums.prepares() * (long) Statement.LENGTH;
+        long prepared = PreparedCertificate.MIN_LENGTH + quorums.prepares() * (long) Statement.LENGTH;
         long change = Statement.LENGTH + list + 1 + checkpoint + list + window * prepared;
         return Statement.LENGTH + list + quorum * change + list + window * (long) Statement.LENGTH;
     }
@@ -91,7 +91,7 @@ record PbftConfig(
 
     /** How long a request may wait after {@code failed} views in a row without progress. */
     long requestTimeout(int failed) {
-        return Math.min(longestNanos, requestNanos << Math.min(failed, MOST_DOUBLINGS));
+        return Math.min(longestNanos, requestNanos << Math.min(failed, MAX_DOUBLINGS));
     }
 
     /** The log is not kept for a replica that has been silent for longer. It gets a snapshot when it returns. */
@@ -101,7 +101,7 @@ record PbftConfig(
 
     /** How long the transfer of a snapshot that only one replica has may take before another one is tried. */
     long transferNanos(int failed) {
-        return 15 * requestNanos << Math.min(failed, MOST_DOUBLINGS);
+        return 15 * requestNanos << Math.min(failed, MAX_DOUBLINGS);
     }
 
     /** Bounds how often a new view begins so that a recovered replica can vote again. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PbftCore {
     /** Bounds what a Byzantine replica can make this one write. */
-    private static final int MOST_EVIDENCE = 1_024;
+    private static final int MAX_EVIDENCE = 1_024;
 
     /** Bytes that one replica may get as answers to small requests. */
     static final long ANSWERS_PER_SECOND = 32 << 20;
@@ -63,7 +63,7 @@ final class PbftCore {
         this.guard = new SigningGuard(signer, context, self);
         this.out =
                 new StepOutput(quorums.members().stream().filter(m -> m != self).toList(), start.nextIoSeq());
-        this.view = new CurrentView(quorums, self, start.hardState().term(), OwnVoteStore.viewHadBegun(start));
+        this.view = new CurrentView(quorums, self, start.hardState().term(), PbftRecords.viewHadBegun(start));
         this.time = new ClusterTime(start.lastProposedNanos(), 0);
         this.slots = new SlotWindow(config.window(), ViewChangeRules.GENESIS);
         config.requireFrames(quorums, limits);
@@ -119,10 +119,10 @@ final class PbftCore {
      */
     void evidence(Statement one, Statement other) {
         provenByzantine.add(one.signer());
-        if (evidence.size() >= MOST_EVIDENCE || !evidence.add(one + " / " + other.signer())) {
+        if (evidence.size() >= MAX_EVIDENCE || !evidence.add(one + " / " + other.signer())) {
             return;
         }
-        out.write(OwnVoteStore.evidence(one, other));
+        out.write(PbftRecords.evidence(one, other));
         out.add(new Effect.ReportByzantine(one.signer(), "signed both " + one + " and " + other));
     }
 

@@ -1,8 +1,8 @@
 package io.concordat.pbft;
 
 import io.concordat.config.Settings;
-import io.concordat.pbft.OwnVoteStore.PbftPromises;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
+import io.concordat.pbft.PbftRecords.PbftPromises;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.PromiseRules;
@@ -38,7 +38,7 @@ public final class PbftFactory implements ProtocolFactory {
 
     @Override
     public long bodiesAfter(List<RecordOp.Put> ownMessages) {
-        return OwnVoteStore.stable(ownMessages);
+        return PbftRecords.stable(ownMessages);
     }
 
     @Override

@@ -232,7 +232,7 @@ public sealed interface PbftMessage extends Message {
         static ViewChange decode(Statement statement, Bytes contents) throws MalformedException {
             ByteReader in = new ByteReader(contents);
             CheckpointCertificate stable = in.optional(CheckpointCertificate::decode);
-            List<PreparedCertificate> prepared = in.list(PreparedCertificate.LEAST_LENGTH, PreparedCertificate::decode);
+            List<PreparedCertificate> prepared = in.list(PreparedCertificate.MIN_LENGTH, PreparedCertificate::decode);
             in.end();
             if (statement.phase() != Phase.VIEW_CHANGE || !statement.digest().equals(Hash.of(DOMAIN, contents))) {
                 throw new MalformedException("a VIEW-CHANGE that its signer did not sign");

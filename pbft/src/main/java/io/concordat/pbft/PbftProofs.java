@@ -159,7 +159,7 @@ final class PbftProofs implements ProofRules {
                 if (record.key().kind() == RecordKind.EVIDENCE) {
                     return proofs.flaw(proofContext, proofs.evidence(record.payload()));
                 }
-                OwnVoteStore.read(record, proofContext.limits(), new OwnRecord());
+                PbftRecords.read(record, proofContext.limits(), new OwnRecord());
                 return null;
             } catch (MalformedException e) {
                 return String.valueOf(e.getMessage());
@@ -218,8 +218,8 @@ final class PbftProofs implements ProofRules {
                     : null;
         }
 
-        /** Rejects one record of {@link OwnVoteStore} if anything is wrong with it. */
-        private final class OwnRecord implements OwnVoteStore.Reader {
+        /** Rejects one record of {@link PbftRecords} if anything is wrong with it. */
+        private final class OwnRecord implements PbftRecords.Reader {
             @Override
             public void accepted(Statement proposal, @Nullable Statement prepare)
                     throws MalformedException, BadSignatureException {

@@ -90,7 +90,7 @@ public final class PbftProtocol implements Protocol {
         this.snapshotRequests = new SnapshotRequests(core.out::add);
         this.recovery = new PbftStateLossRecovery(core, execution, checkpoints, changer, start.random());
         new Restoration(core, checkpoints, changer, compaction).restore(start);
-        recovery.start(start.recovery(), OwnVoteStore.explainsView(start));
+        recovery.start(start.recovery(), PbftRecords.explainsView(start));
         this.executed = execution.executed();
         this.lateVotes = new LateVoteFilter(core, execution);
     }
@@ -460,7 +460,7 @@ public final class PbftProtocol implements Protocol {
     }
 
     /** Restores a replica from its records after a restart. */
-    private static final class Restoration implements OwnVoteStore.Reader {
+    private static final class Restoration implements PbftRecords.Reader {
         private final PbftCore core;
         private final Checkpoints checkpoints;
         private final ViewChanger changer;
@@ -477,7 +477,7 @@ public final class PbftProtocol implements Protocol {
         void restore(ProtocolStart start) {
             for (RecordOp.Put record : start.ownMessages()) {
                 try {
-                    OwnVoteStore.read(record, start.limits(), this);
+                    PbftRecords.read(record, start.limits(), this);
                 } catch (MalformedException | BadSignatureException e) {
                     throw new Invariant.Violation("an own record cannot be read back: " + e.getMessage());
                 }

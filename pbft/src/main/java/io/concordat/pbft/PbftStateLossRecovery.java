@@ -46,7 +46,7 @@ final class PbftStateLossRecovery {
      * Begins a recovery if records are missing. A log that lost its end may have lost own votes with it, which other
      * replicas cannot send again.
      *
-     * @param viewExplained see {@link OwnVoteStore#explainsView}
+     * @param viewExplained see {@link PbftRecords#explainsView}
      */
     void start(Recovery recovery, boolean viewExplained) {
         if (recovery instanceof Recovery.StateLoss loss) {

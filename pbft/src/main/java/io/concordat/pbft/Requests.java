@@ -56,7 +56,7 @@ final class Requests {
     Requests(PbftCore core, Forwarded forwarded) {
         this.core = core;
         this.forwarded = forwarded;
-        this.allowance = new Allowance(Forwarded.MOST_BYTES / 2);
+        this.allowance = new Allowance(Forwarded.MAX_BYTES / 2);
     }
 
     void wanted(Bundle bundle) {
@@ -351,9 +351,9 @@ final class Requests {
      */
     static final class Forwarded {
         /** Per second and replica. Correct replicas use half of it, so that none of their bundles is dropped. */
-        static final long MOST_BYTES = 1 << 20;
+        static final long MAX_BYTES = 1 << 20;
 
-        private static final int MOST_EXECUTED = 4_096;
+        private static final int MAX_EXECUTED = 4_096;
 
         private final PbftCore core;
         private final Map<Hash, Bundle> waiting = new LinkedHashMap<>();
@@ -369,7 +369,7 @@ final class Requests {
         /** Takes a bundle for one of the next batches. */
         void received(int sender, Bundle bundle) {
             Hash digest = bundle.digest();
-            Allowance allowance = allowances.computeIfAbsent(sender, s -> new Allowance(MOST_BYTES));
+            Allowance allowance = allowances.computeIfAbsent(sender, s -> new Allowance(MAX_BYTES));
             // Half of the time for which others do not forward an executed bundle (see Requests.ignored).
             boolean settled = executedWithin(digest, core.config.forwardAfterNanos() / 2);
             if (settled
@@ -380,7 +380,7 @@ final class Requests {
             waiting.put(digest, bundle);
             waitingBytes += bundle.encoded().length();
             // A backup does not propose them, and they must not fill its heap.
-            while (waitingBytes > core.quorums.size() * MOST_BYTES) {
+            while (waitingBytes > core.quorums.size() * MAX_BYTES) {
                 remove(waiting.keySet().iterator().next());
             }
         }
@@ -424,7 +424,7 @@ final class Requests {
                 executed.remove(digest);
                 executed.put(digest, core.now());
             }
-            while (executed.size() > MOST_EXECUTED) {
+            while (executed.size() > MAX_EXECUTED) {
                 executed.remove(executed.keySet().iterator().next());
             }
         }

@@ -109,7 +109,7 @@ final class SlotExecution {
         Invariant.check(batch.index() == tail.index() + 1, "slot %d executed after %d", batch.index(), tail.index());
         Hash hash = LogChain.link(tail.hash(), NO_VIEW, certificate.digest());
         LogEntry entry = new LogEntry(NO_VIEW, hash, batch);
-        core.out.writeLater(OwnVoteStore.decided(certificate));
+        core.out.writeLater(PbftRecords.decided(certificate));
         Slot slot = core.slots.find(batch.index());
         boolean stored = slot != null && slot.stores(certificate.digest());
         long seq = core.out.writeLater(stored ? RecordOp.Put.naming(entry) : RecordOp.Put.of(entry));

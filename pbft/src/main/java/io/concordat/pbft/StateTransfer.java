@@ -304,7 +304,7 @@ final class StateTransfer {
             proof = certificate;
             checkpoints.dropProofs(mark.index());
             core.out.write(new LogStart(beginning, membership, core.context.epoch(), mark).toRecord());
-            return core.out.write(OwnVoteStore.marked(certificate));
+            return core.out.write(PbftRecords.marked(certificate));
         }
 
         private void delete(long entriesTo, long bodiesTo) {

@@ -121,7 +121,7 @@ public final class UnguardedSigner {
                 start.random(),
                 start.signer(),
                 start.ownMessages().stream()
-                        .filter(r -> r.key().index() == OwnVoteStore.STABLE)
+                        .filter(r -> r.key().index() == PbftRecords.STABLE)
                         .toList());
     }
 }

@@ -191,7 +191,7 @@ final class ViewChanger {
         }
     }
 
-    /** Stops voting, for good, in all views before {@code next}. */
+    /** Stops voting permanently in all views before {@code next}. */
     private void leave(long next) {
         if (!hopeless()) {
             failed++;
@@ -213,7 +213,7 @@ final class ViewChanger {
         own = change;
         changes.put(core.self, change);
         core.out.write(new HardState(next, 0));
-        core.out.write(OwnVoteStore.viewChange(change));
+        core.out.write(PbftRecords.viewChange(change));
         core.out.sendAfterSync(change);
         consider();
     }
@@ -338,7 +338,7 @@ final class ViewChanger {
         followAgainAt = core.now() + core.config.returnNanos();
         // The NEW-VIEW holds proposals. A primary that restarts must not propose others in this view.
         core.out.write(new HardState(view, core.view.primary() == core.self ? core.self : 0));
-        core.out.write(OwnVoteStore.newView(message));
+        core.out.write(PbftRecords.newView(message));
         for (ViewChange change : message.changes()) {
             CheckpointCertificate stable = change.stable();
             if (stable != null) {

@@ -59,7 +59,7 @@ class ByzantineReplicaTest {
                 .mapToLong(f -> ((StateRequest) f.message()).nonce())
                 .findFirst()
                 .orElseThrow();
-        group.member(7).step(new Event.Received(6, new StateReply(0, Statement.MOST, nonce, null, List.of())));
+        group.member(7).step(new Event.Received(6, new StateReply(0, Statement.MAX, nonce, null, List.of())));
 
         group.pass(6_000);
 

@@ -37,7 +37,7 @@ class CertificatesTest {
     @Test
     void P40_primariesGoRoundInAnyView() {
         Quorums seven = Quorums.of(TestSignatures.members(7));
-        for (long view : new long[] {0, 6, 7, 1L << 31, 1L << 40, Statement.MOST}) {
+        for (long view : new long[] {0, 6, 7, 1L << 31, 1L << 40, Statement.MAX}) {
             assertThat(seven.primary(view)).as("view %d", view).isEqualTo(1 + (int) (view % 7));
             assertThat(seven.primary(view + 1)).as("view %d", view + 1).isEqualTo(1 + (int) ((view + 1) % 7));
         }

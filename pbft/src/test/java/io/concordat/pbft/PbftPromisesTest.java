@@ -12,10 +12,10 @@ import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.OwnVoteStore.PbftPromises;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.PbftRecords.PbftPromises;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.HardState;
@@ -42,7 +42,7 @@ class PbftPromisesTest {
     @Test
     void aPrepareRestsOnItsAcceptance() {
         assertThat(broken(new Vote(PREPARE))).isNotNull();
-        image.put(OwnVoteStore.accepted(PROPOSAL, PREPARE));
+        image.put(PbftRecords.accepted(PROPOSAL, PREPARE));
         assertThat(broken(new Vote(PREPARE))).as("its batch is not there").isNotNull();
         image.put(RecordOp.Put.body(A, BATCH));
         assertThat(broken(new Vote(PREPARE))).as("another batch is there").isNotNull();
@@ -53,7 +53,7 @@ class PbftPromisesTest {
     @Test
     void anAcceptanceOfSomethingElseSupportsNothing() {
         Batch other = Batch.of(7, 2, 2, List.of());
-        image.put(OwnVoteStore.accepted(
+        image.put(PbftRecords.accepted(
                 signed(Phase.PRE_PREPARE, 0, 7, other.digest(CONTEXT), 1),
                 signed(Phase.PREPARE, 0, 7, other.digest(CONTEXT), 2)));
         image.put(RecordOp.Put.body(PROPOSAL.digest(), BATCH));
@@ -70,7 +70,7 @@ class PbftPromisesTest {
 
     @Test
     void P48_P51_aSnapshotIsMarkedOnlyWithItsProofAndEntriesGoOnlyWithTheirCertificates() {
-        RecordOp.Put proof = OwnVoteStore.marked(TestSignatures.checkpoint(64, FOUR));
+        RecordOp.Put proof = PbftRecords.marked(TestSignatures.checkpoint(64, FOUR));
         RecordOp entries = new RecordOp.Delete(RecordKind.BATCH, 1, 65);
         RecordOp proofs = new RecordOp.Delete(RecordKind.CERTIFICATE, 1, 65);
         assertThat(unproved(proof, entries, proofs)).isNull();
@@ -80,9 +80,9 @@ class PbftPromisesTest {
         assertThat(unproved(proof, entries, proofs, new RecordOp.Delete(RecordKind.BODY, 1, 66)))
                 .contains("bodies up to 66");
         assertThat(unproved(entries, proofs)).contains("not written with it");
-        assertThat(unproved(OwnVoteStore.stable(TestSignatures.checkpoint(64, FOUR))))
+        assertThat(unproved(PbftRecords.stable(TestSignatures.checkpoint(64, FOUR))))
                 .contains("not written with it");
-        assertThat(unproved(OwnVoteStore.marked(TestSignatures.checkpoint(128, FOUR))))
+        assertThat(unproved(PbftRecords.marked(TestSignatures.checkpoint(128, FOUR))))
                 .contains("it is at");
         assertThat(unproved(proof, entries)).contains("the certificates");
         assertThat(unproved(proof, entries, new RecordOp.Delete(RecordKind.CERTIFICATE, 1, 64)))
@@ -92,9 +92,9 @@ class PbftPromisesTest {
     @Test
     void aCommitRestsOnItsCertificate() {
         Vote commit = new Vote(signed(Phase.COMMIT, 0, 7, A, 2));
-        image.put(OwnVoteStore.accepted(PROPOSAL, PREPARE));
+        image.put(PbftRecords.accepted(PROPOSAL, PREPARE));
         assertThat(broken(commit)).isNotNull();
-        image.put(OwnVoteStore.prepared(TestSignatures.prepared(0, 7, A, FOUR), commit.statement()));
+        image.put(PbftRecords.prepared(TestSignatures.prepared(0, 7, A, FOUR), commit.statement()));
         assertThat(broken(commit)).isNull();
     }
 
@@ -103,7 +103,7 @@ class PbftPromisesTest {
         ViewChange change = TestSignatures.change(3, 2, null);
         image.hardState = new HardState(3, 0);
         assertThat(broken(change)).isNotNull();
-        image.put(OwnVoteStore.viewChange(change));
+        image.put(PbftRecords.viewChange(change));
         assertThat(broken(change)).isNull();
         image.hardState = new HardState(2, 0);
         assertThat(broken(change)).isNotNull();
@@ -114,13 +114,13 @@ class PbftPromisesTest {
         Hash digest = CheckpointCertificate.digest(64, A, A, 100);
         Checkpoint own = new Checkpoint(signed(Phase.CHECKPOINT, 0, 64, digest, 2), A, A, 100);
         assertThat(broken(own)).isNotNull();
-        image.put(OwnVoteStore.checkpoint(own));
+        image.put(PbftRecords.checkpoint(own));
         assertThat(broken(own)).isNull();
     }
 
     @Test
     void aStableCheckpointSupportsWhatItHasClosed() {
-        image.put(OwnVoteStore.stable(TestSignatures.checkpoint(64, FOUR)));
+        image.put(PbftRecords.stable(TestSignatures.checkpoint(64, FOUR)));
         assertThat(broken(new Vote(PREPARE))).isNull();
         assertThat(broken(new Vote(signed(Phase.PREPARE, 0, 65, A, 2)))).isNotNull();
     }

@@ -156,13 +156,13 @@ class PbftProofsTest {
     }
 
     private static RecordOp.Put certificate(CommitCertificate certificate) {
-        return OwnVoteStore.decided(certificate);
+        return PbftRecords.decided(certificate);
     }
 
     @Test
     void aStableCheckpointTiesDownChainAndEnd() {
         CheckpointCertificate stable = TestSignatures.checkpoint(64, FOUR);
-        RecordOp.Put record = OwnVoteStore.stable(stable);
+        RecordOp.Put record = PbftRecords.stable(stable);
         LogEntry sixty4 = busy().member(3).entries().get(63);
         assertThat(sixty4.index()).isEqualTo(64);
 
@@ -185,7 +185,7 @@ class PbftProofsTest {
     void aSnapshotIsWhatAQuorumHasSignedInPlaceStateAndSize() {
         Examination examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
         assertThat(examination.snapshot(snapshot(64, A, B, 100))).contains("nothing proves");
-        assertThat(examination.record(OwnVoteStore.marked(TestSignatures.checkpoint(64, FOUR))))
+        assertThat(examination.record(PbftRecords.marked(TestSignatures.checkpoint(64, FOUR))))
                 .isNull();
         assertThat(examination.snapshot(snapshot(64, A, B, 100))).isNull();
         assertThat(examination.snapshot(snapshot(64, A, A, 100))).contains("another state");

@@ -164,7 +164,7 @@ class RequestsTest {
     void F24_oneReplicaGetsAnAllowanceAndNoMore() {
         group.settle();
         int size = TestMember.request(0).encoded().length();
-        int sent = (int) (3 * Forwarded.MOST_BYTES / size);
+        int sent = (int) (3 * Forwarded.MAX_BYTES / size);
         for (int request = 0; request < sent; request++) {
             group.member(1).step(new Event.Received(4, new Forward(TestMember.request(request))));
         }
@@ -172,7 +172,7 @@ class RequestsTest {
         group.member(1).step(new Event.Received(3, new Forward(TestMember.request(sent))));
         group.pass(100);
 
-        assertThat(agreed() * size).isBetween(Forwarded.MOST_BYTES, Forwarded.MOST_BYTES + 3L * size);
+        assertThat(agreed() * size).isBetween(Forwarded.MAX_BYTES, Forwarded.MAX_BYTES + 3L * size);
         assertThat(group.member(1).applied.stream()
                         .flatMap(b -> b.bundles().stream())
                         .map(Bundle::digest))
@@ -197,7 +197,7 @@ class RequestsTest {
     void F24_aBackupDoesNotStoreForwardedRequestsWithoutEnd() {
         group.settle();
         int size = TestMember.request(0).encoded().length();
-        int perSecond = (int) (Forwarded.MOST_BYTES / size);
+        int perSecond = (int) (Forwarded.MAX_BYTES / size);
         for (int second = 0; second < 8; second++) {
             for (int request = 0; request < perSecond; request++) {
                 Bundle old = TestMember.request(second * perSecond + request);
@@ -214,7 +214,7 @@ class RequestsTest {
         long agreed = group.member(2).applied.stream()
                 .mapToLong(b -> b.bundles().size())
                 .sum();
-        assertThat(agreed * size).isBetween(Forwarded.MOST_BYTES, 5 * Forwarded.MOST_BYTES);
+        assertThat(agreed * size).isBetween(Forwarded.MAX_BYTES, 5 * Forwarded.MAX_BYTES);
     }
 
     @Test

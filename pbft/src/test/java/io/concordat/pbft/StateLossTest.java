@@ -148,7 +148,7 @@ class StateLossTest {
                 .map(f -> (StateReply) f.message())
                 .findFirst()
                 .orElseThrow();
-        group.deliver(new Flight(2, 4, new StateReply(0, Statement.MOST, honest.nonce(), null, List.of())));
+        group.deliver(new Flight(2, 4, new StateReply(0, Statement.MAX, honest.nonce(), null, List.of())));
 
         group.loseNothing();
         group.pass(10_000);

@@ -60,7 +60,7 @@ class StateTransferTest {
                 .ops();
         assertThat(ops)
                 .anyMatch(o -> o instanceof RecordOp.Put p && p.key().kind() == RecordKind.SNAPSHOT_MARK)
-                .anyMatch(o -> o instanceof RecordOp.Put p && p.key().equals(OwnVoteStore.key(OwnVoteStore.MARKED)))
+                .anyMatch(o -> o instanceof RecordOp.Put p && p.key().equals(PbftRecords.key(PbftRecords.MARKED)))
                 .anyMatch(o -> o.equals(new RecordOp.Delete(RecordKind.BATCH, 1, 65)))
                 .anyMatch(o -> o.equals(new RecordOp.Delete(RecordKind.CERTIFICATE, 1, 65)));
     }
@@ -239,7 +239,7 @@ class StateTransferTest {
         group.requests(200);
         group.pass(1_000);
         assertThat(four.installs)
-                .as("a newer offer does not break off what is under way")
+                .as("a newer offer does not break off what is in progress")
                 .hasSize(1);
         group.all.forEach(m -> m.snapshots.deleteBefore(m.marked()));
         four.autoFetch = true;

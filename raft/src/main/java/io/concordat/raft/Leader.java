@@ -218,7 +218,7 @@ final class Leader implements RoleState {
             long commit = Math.min(core.log.commit(), progress.match());
             core.out.send(node, new Heartbeat(core.term(), commit, reads.round(), progress.acknowledged()));
         });
-        core.transfer.urge(this);
+        core.transfer.sendTimeoutNowIfReady(this);
     }
 
     @Override
@@ -260,7 +260,7 @@ final class Leader implements RoleState {
             }
             progress.arrived(reply.index(), counts, core.now());
             advanceCommit();
-            core.transfer.urge(this);
+            core.transfer.sendTimeoutNowIfReady(this);
         }
         replication.replicate(sender, progress);
     }

@@ -55,12 +55,12 @@ final class LeadershipTransfer {
         } else {
             long until = core.now() + core.config.electionNanos();
             pending = new Pending(requestId, successor, core.term(), false, until);
-            urge(leader);
+            sendTimeoutNowIfReady(leader);
         }
     }
 
     /** Tells the successor to start an election once it has the whole log; repeated with every heartbeat. */
-    void urge(Leader leader) {
+    void sendTimeoutNowIfReady(Leader leader) {
         Pending p = pending;
         if (p != null && leader.hasWholeLog(p.successor())) {
             if (!p.requested()) {

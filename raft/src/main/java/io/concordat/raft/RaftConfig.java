@@ -10,7 +10,7 @@ import io.concordat.config.Settings.Units;
  * @param electionNanos lower bound of the random election timeout; the upper bound is twice that
  * @param appendBytes entries of one AppendEntries, at least one entry
  * @param windowBytes entries in flight to one follower
- * @param trailingBytes log kept behind the newest snapshot for followers in contact
+ * @param trailingBytes log kept before the newest snapshot for followers in contact
  * @param leaseNanos how long after sending a heartbeat its answers protect the leader; 0 without leases
  * @param applyBytes entries handed over for execution and not yet executed
  */

@@ -15,7 +15,7 @@
  * </pre>
  *
  * <ul>
- *   <li>A batch is cut before it comes here, by {@code Proposals.nextBatch} in {@code
+ *   <li>A batch is cut before it comes here, by {@code Batcher.nextBatch} in {@code
  *       io.concordat.engine.internal.replica}. {@code Leader.append} puts it into the log.
  *   <li>A vote becomes durable in {@code Voting.Ballot}: {@code VoteReply} leaves only after that write is done.
  *   <li>An entry becomes committed in {@code Leader.advanceCommit}, by the rule of {@code CommitRule}.

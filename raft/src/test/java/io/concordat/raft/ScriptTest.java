@@ -197,7 +197,7 @@ class ScriptTest {
                 }
             }
             replica.pump();
-            output(replica.disk.pending.size() + " writes under way");
+            output(replica.disk.pending.size() + " writes in progress");
         }
 
         private static String status(TestReplica replica) {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What is synced, and the writes still under way; a crash loses the latter. */
+/** What is synced, and the writes still in progress; a crash loses the latter. */
 final class TestDisk implements DurableImage {
     final TreeMap<Long, LogEntry> log = new TreeMap<>();
     final ArrayDeque<LogWrite> pending = new ArrayDeque<>();
@@ -30,7 +30,7 @@ final class TestDisk implements DurableImage {
     @Nullable
     LogStart start;
 
-    /** Syncs the oldest write under way and returns its name. */
+    /** Syncs the oldest write in flight and returns its name. */
     long syncOne() {
         LogWrite write = pending.removeFirst();
         for (RecordOp op : write.ops()) {

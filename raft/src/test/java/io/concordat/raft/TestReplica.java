@@ -225,7 +225,7 @@ final class TestReplica {
         return found;
     }
 
-    /** Syncs everything under way. */
+    /** Syncs everything in progress. */
     void syncAll() {
         while (!disk.pending.isEmpty()) {
             syncOne();

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * keys.
  */
 public final class RecordCodec<T> implements Codec<T> {
-    private static final int MOST_DECIMAL_SCALE = 1_000;
+    private static final int MAX_DECIMAL_SCALE = 1_000;
     private static final CBORMapper MAPPER = CBORMapper.builder(CBORFactory.builder()
                     // The table of names is shared by all requests of a process: with it the result of one would depend
                     // on those before it, and replicas would differ.
@@ -135,8 +135,8 @@ public final class RecordCodec<T> implements Codec<T> {
         @Override
         public BigDecimal deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             BigDecimal value = NumberDeserializers.BigDecimalDeserializer.instance.deserialize(parser, context);
-            if (value != null && Math.abs((long) value.scale()) > MOST_DECIMAL_SCALE) {
-                throw new IOException("a decimal with an exponent beyond " + MOST_DECIMAL_SCALE);
+            if (value != null && Math.abs((long) value.scale()) > MAX_DECIMAL_SCALE) {
+                throw new IOException("a decimal with an exponent beyond " + MAX_DECIMAL_SCALE);
             }
             return value;
         }

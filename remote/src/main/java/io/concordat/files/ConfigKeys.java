@@ -69,7 +69,7 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, DURATION, "raft.heartbeat-interval", "", "1ms to 60s")
                     .means("Pause between heartbeats; by default a fraction of the election timeout."),
             ConfigKey.of(CLUSTER, FLAG, "raft.lease", "false")
-                    .means("Whether a leader answers reads without asking for a majority's word each time, resting on"
+                    .means("Whether a leader answers reads under a lease, without asking a majority. This needs"
                             + " clocks that run at nearly one rate. A killed leader is then replaced no sooner than an"
                             + " election timeout."),
             ConfigKey.of(CLUSTER, NUMBER, "raft.max-clock-drift", "10000", "0 to 500000")
@@ -85,9 +85,9 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, BYTES, "snapshot.write-rate", "128MiB", "1 to 64GiB")
                     .means("Bytes of snapshots written per second at most, by each group of a node."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.transfer-rate", "64MiB", "1 to 64GiB")
-                    .means("Bytes of one fetched per second at most, by each group of a node."),
+                    .means("Bytes of snapshots fetched per second at most, by each group of a node."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.trailing-log", "256MiB", "1 to 64GiB")
-                    .means("Log kept behind the newest snapshot for members in contact that still need it."),
+                    .means("Log kept before the newest snapshot for members in contact that still need it."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes", "256MiB", "1MiB to 64GiB")
                     .means("Memory that a group's state may take by estimate: 160 bytes an entry and its content."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
@@ -103,7 +103,7 @@ public final class ConfigKeys {
             limit("bundle-bytes", USUAL.bundleBytes(), "One bundle of commands."),
             limit("bundle-commands", USUAL.bundleCommands(), "Commands in one bundle."),
             limit("batch-bytes", USUAL.batchBytes(), "One log entry."),
-            limit("peer-window-bytes", USUAL.peerWindowBytes(), "Replication under way to one node."),
+            limit("peer-window-bytes", USUAL.peerWindowBytes(), "Replication in flight to one node."),
             limit("entry-cache-bytes", USUAL.entryCacheBytes(), "Recent entries kept in memory."),
             limit("pending-bytes", USUAL.pendingBytes(), "Admitted but not yet applied, whole group."),
             limit("session-pending-bytes", USUAL.sessionPendingBytes(), "Admitted but not yet applied, one session."),
@@ -118,7 +118,7 @@ public final class ConfigKeys {
             limit("session-reply-bytes", USUAL.sessionReplyBytes(), "Replies kept for one session's retries."),
             limit("session-event-bytes", USUAL.sessionEventBytes(), "Unacknowledged events of one session."),
             limit("pending-reads", USUAL.pendingReads(), "Reads waiting for their index."),
-            limit("name-bytes", USUAL.nameBytes(), "The name of a counter."),
+            limit("name-bytes", USUAL.nameBytes(), "The longest name of a counter, lock or rate limit."),
             limit(
                     "receiving-bytes",
                     USUAL.receivingBytes(),

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Services implements StateMachine {
     static final int ANSWERED = 0;
     static final int NO_SERVICE = 1;
-    private static final int MOST_NAME_BYTES = 255;
+    private static final int MAX_NAME_BYTES = 255;
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final TreeMap<Bytes, StateMachine> mounted = new TreeMap<>();
@@ -45,7 +45,7 @@ public final class Services implements StateMachine {
      */
     public static Bytes prefix(String name) {
         Bytes utf8 = Bytes.utf8(name);
-        if (utf8.isEmpty() || utf8.length() > MOST_NAME_BYTES) {
+        if (utf8.isEmpty() || utf8.length() > MAX_NAME_BYTES) {
             throw new IllegalArgumentException(
                     "the name of a service has 1 to 255 bytes, not " + utf8.length() + ": " + name);
         }

@@ -188,7 +188,7 @@ final class FaultInjector {
                 node.clock.jumpWall(random.between(-day, day));
             }
             case CLOCK_DRIFT -> {
-                long most = random.chance(0.8) ? 1_000 : SeededSettings.MOST_DRIFT_PPM;
+                long most = random.chance(0.8) ? 1_000 : SeededSettings.MAX_DRIFT_PPM;
                 node.clock.drift(random.between(-most, most));
             }
             default -> throw new IllegalArgumentException(kind + " is not a fault of a process");

@@ -39,7 +39,7 @@ final class SimulatedClient {
     private static final long ONE_WAY_TRIPS = 10;
 
     private static final long MILLI = 1_000_000;
-    private static final int MOST_IN_FLIGHT = 16;
+    private static final int MAX_IN_FLIGHT = 16;
     /** By then the cluster has its first leader. */
     private static final long FIRST_LEADER = 4_000 * MILLI;
 
@@ -215,7 +215,7 @@ final class SimulatedClient {
             if (services != null) {
                 services.step(quiet || rests, session);
             }
-            if (!quiet && !rests && inFlight < MOST_IN_FLIGHT) {
+            if (!quiet && !rests && inFlight < MAX_IN_FLIGHT) {
                 act();
             }
         });

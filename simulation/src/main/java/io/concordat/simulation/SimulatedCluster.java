@@ -234,7 +234,7 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
      */
     static final class SeededSettings {
         /** The most that simulated clocks drift. */
-        static final long MOST_DRIFT_PPM = 50_000;
+        static final long MAX_DRIFT_PPM = 50_000;
 
         /** Too often and too little log for a real cluster: 20 seconds must contain many compactions and transfers. */
         private static final String[] SNAPSHOT_EVERY = {"5", "20", "60", "200", "1000000"};
@@ -267,7 +267,7 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
             values.putAll(plan.values());
             if (leases.chance(0.4) && !values.containsKey("raft.lease")) {
                 values.put("raft.lease", "true");
-                values.put("raft.max-clock-drift", Long.toString(MOST_DRIFT_PPM));
+                values.put("raft.max-clock-drift", Long.toString(MAX_DRIFT_PPM));
             }
             return Settings.of(values);
         }

@@ -24,7 +24,7 @@ import java.util.Locale;
 /** One machine: its clock and disk, and its process from start to crash to start. */
 final class SimulatedNode {
     /** A NEW-VIEW of four members with a full window has about 800. */
-    private static final int MOST_CHECKS = 1_500;
+    private static final int MAX_CHECKS = 1_500;
 
     final int number;
     final NodeClock clock;
@@ -158,7 +158,7 @@ final class SimulatedNode {
             }
             checks = cluster.time.events() == event ? checks + 1 : 1;
             event = cluster.time.events();
-            if (checks == MOST_CHECKS) {
+            if (checks == MAX_CHECKS) {
                 cluster.invariants.checks.violated(
                         "few-signatures-per-message", name() + " checks " + checks + " signatures at once");
             }

@@ -81,7 +81,7 @@ final class FileFolder implements SnapshotFolder {
         }
     }
 
-    /** Waits for changes under way and refuses later ones. */
+    /** Waits for changes in progress and refuses later ones. */
     void close() {
         lock.writeLock().lock();
         closed = true;
@@ -92,7 +92,7 @@ final class FileFolder implements SnapshotFolder {
     public void write(String name, Bytes content) throws IOException {
         mustBeSound();
         if (!space.hasRoomFor(content.length())) {
-            throw new IOException("the disk is full but for its reserve");
+            throw new IOException("free space is below disk.reserve");
         }
         change(() -> fill(name, content));
     }

@@ -90,7 +90,7 @@ record RocksFileCheck(List<Damage> damaged, Optional<Damage> torn) {
         private static final int FIRST = 2;
         private static final int LAST = 4;
         /** The types above this one are the same four again, for files that are used a second time. */
-        private static final int MOST_TYPE = 2 * LAST;
+        private static final int MAX_TYPE = 2 * LAST;
 
         private static final int DELETE = 0;
         private static final int PUT = 1;
@@ -129,7 +129,7 @@ record RocksFileCheck(List<Damage> damaged, Optional<Damage> torn) {
                 int type = whole ? bytes[at + 6] : 0;
                 int length = whole ? block.getShort(at + 4) & 0xffff : 0;
                 int header = type > LAST ? RECYCLED_HEADER : HEADER;
-                if (type < FULL || type > MOST_TYPE || at + header + length > bytes.length) {
+                if (type < FULL || type > MAX_TYPE || at + header + length > bytes.length) {
                     if (!zeros(bytes, at)) {
                         unreadable(start + at, "no record begins here, or it is cut off");
                     }

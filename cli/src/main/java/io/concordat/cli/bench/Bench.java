@@ -158,9 +158,9 @@ public final class Bench {
     /**
      * What one bench does.
      *
-     * @param outstanding operations under way, over all sessions
+     * @param outstanding operations in flight, over all sessions
      * @param rate operations per second for an open loop; 0 for a closed one
-     * @param waitForRoom open loop: how long a due operation waits while {@code outstanding} others are under way,
+     * @param waitForRoom open loop: how long a due operation waits while {@code outstanding} others are in flight,
      *     before it counts as busy
      */
     public record BenchPlan(

@@ -46,7 +46,7 @@ public final class BenchCommand extends ClientCommand {
             defaultValue = "64",
             split = ",",
             paramLabel = "N[,N...]",
-            description = "Operations under way, over all sessions. Several points are measured one after the other,"
+            description = "Operations in flight, over all sessions. Several points are measured one after the other,"
                     + " after one warm-up, and print a result each.")
     private List<Integer> outstanding = List.of(64);
 
@@ -63,7 +63,7 @@ public final class BenchCommand extends ClientCommand {
     @Option(
             names = "--keys",
             paramLabel = "K",
-            description = "Counters or locks used (default 64; of locks one per operation under way).")
+            description = "Counters or locks used (default 64; of locks one per operation in flight).")
     private @Nullable Integer keys;
 
     @Option(
@@ -94,7 +94,7 @@ public final class BenchCommand extends ClientCommand {
             names = "--wait-for-room",
             paramLabel = "TIME",
             description =
-                    "Open loop: how long a due operation waits while N are under way, then counts as busy (default"
+                    "Open loop: how long a due operation waits while N are in flight, then counts as busy (default"
                             + " 1s).")
     private Duration waitForRoom = Duration.ofSeconds(1);
 

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Keeps operations under way: a fixed number (closed loop), or as they fall due (open loop). */
+/** Keeps operations in flight: a fixed number (closed loop), or as they fall due (open loop). */
 final class Driver {
     private static final long REFUSAL_PAUSE_MILLIS = 20;
     private static final long TICK_NANOS = 200_000;
@@ -192,7 +192,7 @@ final class Driver {
     /** Counts outcomes and measures latencies. Thread-safe. */
     static final class Meter {
         private static final long LONGEST_MICROS = 600_000_000L;
-        private static final int MOST_REASONS = 16;
+        private static final int MAX_REASONS = 16;
 
         final Histogram latency = new ConcurrentHistogram(LONGEST_MICROS, 3);
         final LongAdder completed = new LongAdder();
@@ -244,7 +244,7 @@ final class Driver {
         }
 
         private void reason(String why) {
-            if (reasons.size() < MOST_REASONS || reasons.containsKey(why)) {
+            if (reasons.size() < MAX_REASONS || reasons.containsKey(why)) {
                 reasons.computeIfAbsent(why, w -> new LongAdder()).increment();
             }
         }

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 final class Load {
     private static final Duration SESSION = Duration.ofMinutes(2);
     private static final Duration LOCK_TTL = Duration.ofSeconds(30);
-    /** Commands under way while locks are taken that stay held. */
+    /** Commands in flight while locks are taken that stay held. */
     private static final int AT_ONCE = 1_000;
 
     private final BenchPlan plan;

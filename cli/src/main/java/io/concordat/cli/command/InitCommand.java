@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Makes a cluster's directory. */
 @Command(
         name = "init",
-        description = "Make a new cluster's directory: keys, agreed facts, one directory per node.",
+        description = "Make a new cluster's directory: keys, cluster.toml, one directory per node.",
         footer = {
             "",
             "Examples:",

@@ -59,7 +59,7 @@ public final class SimCommand extends ResultCommand {
     /** If chance alone should have made a fault hit a role this often, and it never did, the simulator is wrong. */
     private static final double MEETINGS_THAT_MUST_SHOW = 12;
 
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_NAMED = 20;
     private static final String SYNC = "log.sync";
 
     /** What {@link #replay} leaves out or has itself. */
@@ -355,15 +355,15 @@ public final class SimCommand extends ResultCommand {
         List<SimulationResult> failures = report.failures().stream()
                 .sorted(Comparator.comparingLong(SimulationResult::seed))
                 .toList();
-        failures.stream().limit(MOST_NAMED).forEach(failure -> {
+        failures.stream().limit(MAX_NAMED).forEach(failure -> {
             var broken = failure.violations().get(0);
             complain(
                     "seed " + failure.seed() + " broke " + broken,
                     broken.invariant() + " holds in every run",
                     replay(failure.seed(), simTime, onlyFaults, onlyMessages));
         });
-        if (failures.size() > MOST_NAMED) {
-            Output.say("and " + (failures.size() - MOST_NAMED) + " seeds more");
+        if (failures.size() > MAX_NAMED) {
+            Output.say("and " + (failures.size() - MAX_NAMED) + " seeds more");
         }
         boolean held = failures.isEmpty();
         if (range.count() >= SEEDS_THAT_MUST_FIRE_ALL && report.seeds() == range.count()) {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "  concordat twins --twins 2 --seeds 1..1000        must find something: two of four are too many"
         })
 public final class TwinsCommand extends ResultCommand {
-    private static final int MOST_NAMED = 10;
+    private static final int MAX_NAMED = 10;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Members (default 4).")
     private int nodes = 4;
@@ -62,7 +62,7 @@ public final class TwinsCommand extends ResultCommand {
         int cores = range.forEach(number -> {
             Scenario one = scenarios.apply(number);
             String violation = one == null ? null : played.run(one);
-            if (violation != null && failed.incrementAndGet() <= MOST_NAMED) {
+            if (violation != null && failed.incrementAndGet() <= MAX_NAMED) {
                 failures.add((seeds == null ? "scenario " : "seed ") + number + " (" + one + "): " + violation);
             }
             return true;

@@ -40,7 +40,7 @@ import java.util.TreeSet;
 final class ProofFile {
     private static final String RECEIPT = "concordat-receipt/1";
     private static final String EVIDENCE = "concordat-evidence/1";
-    private static final long MOST_BYTES = 64 << 20;
+    private static final long MAX_BYTES = 64 << 20;
     private static final int SIGNATURE_BYTES = 64;
     /** The text may be hostile: bounded in depth, no key twice. */
     private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
@@ -61,7 +61,7 @@ final class ProofFile {
 
     /** Checks every proof in {@code file}. Of each: {@code ok}, and what it proves, or the field that is wrong. */
     static List<Map<String, Object>> check(Path file, ClusterFile cluster) throws IOException {
-        if (Files.size(file) > MOST_BYTES) {
+        if (Files.size(file) > MAX_BYTES) {
             throw CommandFailed.usage(file + " is larger than any file of proofs", "what --receipt or export wrote");
         }
         String text;

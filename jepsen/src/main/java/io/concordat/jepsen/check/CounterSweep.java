@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * choice, and the search is nearly linear; else indeterminate adds make it a subset sum problem.
  */
 public final class CounterSweep implements Decider {
-    private static final int MOST_DELTAS = 16;
+    private static final int MAX_DELTAS = 16;
 
     @Override
     public String name() {
@@ -57,7 +57,7 @@ public final class CounterSweep implements Decider {
                 deltas.add(Counter.delta(o));
             }
         }
-        if (deltas.size() > MOST_DELTAS || (!deltas.isEmpty() && (deltas.first() < 1 || deltas.last() > 1L << 40))) {
+        if (deltas.size() > MAX_DELTAS || (!deltas.isEmpty() && (deltas.first() < 1 || deltas.last() > 1L << 40))) {
             return Optional.empty();
         }
         Problem<Long> numbers = new Problem<>(counter, (Long) problem.initial(), problem.operations());

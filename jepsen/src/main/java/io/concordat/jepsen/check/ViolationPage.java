@@ -10,8 +10,8 @@ import java.util.TreeSet;
 
 /** Draws the window that refutes a history: operations as bars, the orders that were tried, the operation left over. */
 public final class ViolationPage {
-    private static final int MOST_OPERATIONS = 200;
-    private static final int MOST_STATES = 10;
+    private static final int MAX_OPERATIONS = 200;
+    private static final int MAX_STATES = 10;
     private static final int ROW = 34;
     private static final int LEFT = 90;
     private static final int COLUMN = 46;
@@ -31,7 +31,7 @@ public final class ViolationPage {
         attempts = Attempts.of(window.entries());
         // Old operations without an answer are many, and rarely matter.
         List<Operation> all = window.operations();
-        shown = all.subList(Math.max(0, all.size() - MOST_OPERATIONS), all.size());
+        shown = all.subList(Math.max(0, all.size() - MAX_OPERATIONS), all.size());
         TreeSet<Integer> positions = new TreeSet<>();
         for (Operation o : shown) {
             positions.add(o.called());
@@ -62,8 +62,8 @@ public final class ViolationPage {
         List<String> states = window.states();
         out.add(
                 "<p id=\"states\">Before this window the state can only have been: <b>%s%s</b>.</p>\n",
-                String.join(" | ", states.subList(0, Math.min(states.size(), MOST_STATES))),
-                states.size() > MOST_STATES ? " and " + (states.size() - MOST_STATES) + " more" : "");
+                String.join(" | ", states.subList(0, Math.min(states.size(), MAX_STATES))),
+                states.size() > MAX_STATES ? " and " + (states.size() - MAX_STATES) + " more" : "");
         draw();
         out.add("<p>Time runs to the right, one row per process. Blue took place, orange may have taken place"
                 + " at any time after its call or never, red cannot be placed.</p>\n"
@@ -147,14 +147,14 @@ public final class ViolationPage {
     /** Finds the longest attempts in a window. */
     private static final class Attempts {
         private static final int STEPS = 20_000;
-        private static final int MOST = 6;
+        private static final int MAX = 6;
 
         private final List<Attempt> found = new ArrayList<>();
         private int steps;
 
         static <S> List<Attempt> of(List<Problem<S>> entries) {
             Attempts search = new Attempts();
-            for (Problem<S> entry : entries.subList(0, Math.min(entries.size(), MOST))) {
+            for (Problem<S> entry : entries.subList(0, Math.min(entries.size(), MAX))) {
                 search.steps = 0;
                 List<String> states = new ArrayList<>(List.of(entry.model().describe(entry.initial())));
                 search.walk(entry, entry.initial(), new ArrayList<>(), states);
@@ -162,7 +162,7 @@ public final class ViolationPage {
             return search.found.stream()
                     .sorted(Comparator.comparingInt((Attempt a) -> -a.order.size()))
                     .distinct()
-                    .limit(MOST)
+                    .limit(MAX)
                     .toList();
         }
 

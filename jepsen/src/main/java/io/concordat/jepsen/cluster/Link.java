@@ -28,13 +28,13 @@ final class Link {
     private static final int RECEIVED_BYTES = 64 << 10;
 
     private static final RecvByteBufAllocator PIECES = new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10);
-    private static final int MOST_PIECES = 1 << 10;
+    private static final int MAX_PIECES = 1 << 10;
     /** The longest queue in front of a slow link; the rest stays in the sender's kernel. */
     private static final long QUEUE_NANOS = 50_000_000;
     /** TCP's shortest retransmission timeout; doubled for each further loss. */
     private static final long RETRANSMISSION_NANOS = 200_000_000;
 
-    private static final int MOST_LOSSES = 5;
+    private static final int MAX_LOSSES = 5;
 
     private final Network.Ends ends;
     private final InetSocketAddress target;
@@ -187,7 +187,7 @@ final class Link {
             } else if (!due()) {
                 // A receiver that does not read stops its sender.
                 long free = direction.freeAt - QUEUE_NANOS;
-                boolean room = !ended && !reading && pieces.size() < MOST_PIECES;
+                boolean room = !ended && !reading && pieces.size() < MAX_PIECES;
                 if (room && free - System.nanoTime() <= 0) {
                     reading = true;
                     from.read();
@@ -221,7 +221,7 @@ final class Link {
             int length = piece.readableBytes();
             LinkConditions conditions = direction.conditions();
             long arrival = direction.send(length) + conditions.delayNanos();
-            for (int i = 0; i < MOST_LOSSES && random.nextDouble() < conditions.loss(); i++) {
+            for (int i = 0; i < MAX_LOSSES && random.nextDouble() < conditions.loss(); i++) {
                 arrival += RETRANSMISSION_NANOS << i;
             }
             if (random.nextDouble() < conditions.corruption()) {

@@ -32,7 +32,7 @@ final class NodeFaults {
     private static final String[] NO_MAJORITY = {"leader", "one", "minority"};
     private static final int RESTARTS = 3;
     private static final long LONGEST_RESTARTS_NANOS = 5_000_000_000L;
-    private static final int MOST_FLIPS = 8;
+    private static final int MAX_FLIPS = 8;
     private static final long CPU_PERIOD_MILLIS = 100;
     private static final long CPU_SLICE_MILLIS = 20;
 
@@ -234,7 +234,7 @@ final class NodeFaults {
         }
         Path file = files.get(random.nextInt(files.size()));
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            for (int flips = 1 + random.nextInt(MOST_FLIPS); flips > 0; flips--) {
+            for (int flips = 1 + random.nextInt(MAX_FLIPS); flips > 0; flips--) {
                 long at = (long) (random.nextDouble() * open.length());
                 open.seek(at);
                 int before = open.read();

@@ -22,7 +22,7 @@ public final class FaultImpact {
     private static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final double USUAL_SHARE = 0.99;
-    private static final long LEAST_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MIN_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private FaultImpact() {}
 
@@ -198,8 +198,8 @@ public final class FaultImpact {
                 .sorted()
                 .toArray();
         long usual = times.length == 0
-                ? LEAST_SLOW_NANOS
+                ? MIN_SLOW_NANOS
                 : times[(int) Math.min(times.length - 1, times.length * USUAL_SHARE)];
-        return Math.max(LEAST_SLOW_NANOS, usual * 2);
+        return Math.max(MIN_SLOW_NANOS, usual * 2);
     }
 }

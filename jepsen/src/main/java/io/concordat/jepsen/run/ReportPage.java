@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 
 /** A run on one page: the verdict first, then faults and their effects, then diagrams. */
 final class ReportPage {
-    private static final int MOST_POINTS = 8_000;
-    private static final double LEAST_MILLIS = 0.1;
-    private static final double MOST_MILLIS = 100_000;
+    private static final int MAX_POINTS = 8_000;
+    private static final double MIN_MILLIS = 0.1;
+    private static final double MAX_MILLIS = 100_000;
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final RunResult result;
@@ -113,13 +113,13 @@ final class ReportPage {
     /** One point per operation at its end, on a logarithmic scale; with very many, a part of those that succeeded. */
     private void latency(List<Call> calls, long end) {
         Plot plot = new Plot("latency", end);
-        for (double millis = LEAST_MILLIS; millis <= MOST_MILLIS; millis *= 10) {
+        for (double millis = MIN_MILLIS; millis <= MAX_MILLIS; millis *= 10) {
             String label = millis < 1
                     ? "0.1 ms"
                     : millis < 1_000 ? Math.round(millis) + " ms" : Math.round(millis / 1_000) + " s";
             plot.label(logarithmic(millis), label);
         }
-        int every = 1 + calls.size() / MOST_POINTS;
+        int every = 1 + calls.size() / MAX_POINTS;
         for (int i = 0; i < calls.size(); i++) {
             Call call = calls.get(i);
             if (i % every == 0 || call.end() != HistoryEvent.Type.OK) {
@@ -137,7 +137,7 @@ final class ReportPage {
     }
 
     private static double logarithmic(double millis) {
-        return Math.log(Math.max(LEAST_MILLIS, millis) / LEAST_MILLIS) / Math.log(MOST_MILLIS / LEAST_MILLIS);
+        return Math.log(Math.max(MIN_MILLIS, millis) / MIN_MILLIS) / Math.log(MAX_MILLIS / MIN_MILLIS);
     }
 
     /** Operations that ended in each second. */
@@ -238,10 +238,10 @@ final class ReportPage {
 
     /** A row per process, a box per operation, for some hundred operations around a moment. */
     private static final class Timeline {
-        private static final int MOST = 600;
+        private static final int MAX = 600;
         private static final int ROW = 22;
         private static final int LEFT = 90;
-        private static final double LEAST_NANOS_PER_PIXEL = 250_000;
+        private static final double MIN_NANOS_PER_PIXEL = 250_000;
         private static final int WIDEST = 12_000;
 
         private final List<Call> shown;
@@ -251,8 +251,8 @@ final class ReportPage {
             List<Call> sorted = new ArrayList<>(calls);
             sorted.sort(Comparator.comparingLong(Call::from));
             int before = (int) sorted.stream().filter(c -> c.from() < middle).count();
-            int from = Math.max(0, Math.min(before - MOST / 2, sorted.size() - MOST));
-            shown = sorted.subList(from, Math.min(sorted.size(), from + MOST));
+            int from = Math.max(0, Math.min(before - MAX / 2, sorted.size() - MAX));
+            shown = sorted.subList(from, Math.min(sorted.size(), from + MAX));
             all = sorted.size();
         }
 
@@ -263,7 +263,7 @@ final class ReportPage {
             }
             long origin = shown.get(0).from();
             long last = shown.stream().mapToLong(Timeline::end).max().orElse(origin);
-            double scale = Math.max(LEAST_NANOS_PER_PIXEL, (last - origin) / (double) WIDEST);
+            double scale = Math.max(MIN_NANOS_PER_PIXEL, (last - origin) / (double) WIDEST);
             Map<Long, Integer> rows = new LinkedHashMap<>();
             shown.stream().map(c -> c.invocation().process()).sorted().forEach(p -> rows.putIfAbsent(p, rows.size()));
             out.add(

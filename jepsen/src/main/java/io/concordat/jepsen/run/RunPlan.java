@@ -33,13 +33,13 @@ public record RunPlan(
         Map<String, String> settings,
         String classPath,
         Path directory) {
-    static final int MOST_CLIENTS = 32;
+    static final int MAX_CLIENTS = 32;
 
     /** This plan; throws {@link IllegalArgumentException} when it is not possible. */
     public RunPlan checked() {
-        if (nodes < 1 || clients < 1 || clients > MOST_CLIENTS || !(rate > 0) || time.isNegative()) {
+        if (nodes < 1 || clients < 1 || clients > MAX_CLIENTS || !(rate > 0) || time.isNegative()) {
             throw new IllegalArgumentException(
-                    "a run has at least one node, 1 to " + MOST_CLIENTS + " clients and a rate above 0");
+                    "a run has at least one node, 1 to " + MAX_CLIENTS + " clients and a rate above 0");
         }
         return this;
     }

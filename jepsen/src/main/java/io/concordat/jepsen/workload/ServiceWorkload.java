@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The workload of any service: its commands and queries as bytes, drawn evenly. Built once, then run.
  *
  * <pre>{@code
- * ServiceWorkload.of("maximum", new MaximumModel())
+ * ServiceWorkload.of("maximum", new Maximum())
  *         .command("offer", random -> random.nextLong(100), Maximum::offer, reply -> null)
  *         .query("read", Maximum.READ, Maximum::value)
  * }</pre>

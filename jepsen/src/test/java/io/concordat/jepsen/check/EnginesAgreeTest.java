@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EnginesAgreeTest {
     private static final int HISTORIES = Integer.getInteger("concordat.fuzz", 34_000);
     private static final long SEED = Long.getLong("concordat.fuzz.seed", 1);
-    private static final int MOST_OPERATIONS = 8;
+    private static final int MAX_OPERATIONS = 8;
     private static final List<Engine> ENGINES = List.of(new FrontierSearch(), new TreeSearch());
     private static final List<Decider> DECIDERS = Checker.standard().deciders();
 
@@ -59,7 +59,7 @@ class EnginesAgreeTest {
         HistoryBuilder pairing = new HistoryBuilder(Notation.EDN);
         HistoryGenerator.Shape shape = new HistoryGenerator.Shape(
                 2 + random.nextInt(3),
-                3 + random.nextInt(MOST_OPERATIONS - 2),
+                3 + random.nextInt(MAX_OPERATIONS - 2),
                 random.nextInt(3) * 0.15,
                 random.nextInt(3) * 0.25);
         new HistoryGenerator<>(workload, shape, seed).run(pairing::accept);

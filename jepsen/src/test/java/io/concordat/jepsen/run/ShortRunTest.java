@@ -27,7 +27,7 @@ class ShortRunTest {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("concordat.jepsen.short.seconds", 30));
 
     /** Far fewer than a quiet machine answers. */
-    private static final int LEAST_ANSWERED = 100;
+    private static final int MIN_ANSWERED = 100;
 
     @RegisterExtension
     static final ClusterUnderTest RAFT = ClusterUnderTest.of("raft", 3).lasting(TIME);
@@ -68,9 +68,9 @@ class ShortRunTest {
             assertThat(result.hashes()).hasSize(result.plan().nodes());
             assertThat(result.count(HistoryEvent.Type.OK))
                     .as("answered operations")
-                    .isGreaterThan(LEAST_ANSWERED);
+                    .isGreaterThan(MIN_ANSWERED);
             assertThat(result.counts().values())
-                    .anyMatch(count -> count.fired() > 0 && count.answered() > LEAST_ANSWERED / 10);
+                    .anyMatch(count -> count.fired() > 0 && count.answered() > MIN_ANSWERED / 10);
             leavesEverythingBehind(result);
         }
     }

@@ -265,7 +265,7 @@ public final class CounterMessages {
     /**
      * Counters in the order of their names.
      *
-     * @param more whether there are further ones behind the last
+     * @param more whether there are further ones after the last
      */
     public record CounterList(List<Entry> entries, boolean more) {
         public CounterList {

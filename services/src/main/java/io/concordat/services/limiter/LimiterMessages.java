@@ -15,7 +15,7 @@ public final class LimiterMessages {
     /** What clients ask of the limiter, with its bytes: u8 kind, then the fields in order. Names are UTF-8. */
     public sealed interface LimiterRequest {
         /** Most names in one {@link Renew}. */
-        int MOST_RENEWALS = 1_000;
+        int MAX_RENEWALS = 1_000;
 
         int HOLDER_BYTES = 16;
 
@@ -142,8 +142,8 @@ public final class LimiterMessages {
                     30,
                     s -> new Renew.Share(
                             s.sized(s.remaining()), tokens(s), tokens(s), tokens(s), s.optional(RateLimit::decode)));
-            if (shares.size() > MOST_RENEWALS) {
-                throw new MalformedException(shares.size() + " renewals at once, at most " + MOST_RENEWALS);
+            if (shares.size() > MAX_RENEWALS) {
+                throw new MalformedException(shares.size() + " renewals at once, at most " + MAX_RENEWALS);
             }
             return shares;
         }

@@ -41,15 +41,15 @@ public final class LocalLimiter implements AutoCloseable {
     private static final long USABLE_NANOS = TTL_NANOS / 100 * 98 - ClusterTime.SURPLUS_NANOS;
 
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long MOST_ROUND_NANOS = TTL_NANOS / 4;
+    private static final long MAX_ROUND_NANOS = TTL_NANOS / 4;
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** If the group has no tokens, calls are refused until it has the next one, within these bounds. */
-    private static final long LEAST_PAUSE = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long MIN_PAUSE = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private static final long MOST_PAUSE = TimeUnit.SECONDS.toNanos(1);
-    private static final int MOST_IN_FLIGHT = 4;
+    private static final long MAX_PAUSE = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_IN_FLIGHT = 4;
     /** A name that was not used during so many renewals in a row, one about every second, is given up. */
-    private static final int MOST_UNUSED_RENEWALS = 5;
+    private static final int MAX_UNUSED_RENEWALS = 5;
 
     private final LimiterClient client;
     private final String prefix;
@@ -208,7 +208,7 @@ public final class LocalLimiter implements AutoCloseable {
                 }
                 if (granted == 0) {
                     // After a failure, so that a request that always fails does not load the group.
-                    LockSupport.parkNanos(this, LEAST_PAUSE);
+                    LockSupport.parkNanos(this, MIN_PAUSE);
                 }
             }
             return false;
@@ -279,13 +279,13 @@ public final class LocalLimiter implements AutoCloseable {
             low = granted / 2;
             long now = clock.getAsLong();
             // Over a long distance the tokens must last until the next answer.
-            roundNanos = Math.max(ROUND_NANOS, Math.min(MOST_ROUND_NANOS, 2 * (now - sentAt)));
+            roundNanos = Math.max(ROUND_NANOS, Math.min(MAX_ROUND_NANOS, 2 * (now - sentAt)));
             noLimit = grant.retryAfterNanos() < 0;
             // A call that came after the request was sent asks again.
             boolean enough = granted >= Math.max(1, Math.min(needed, request.wanted()));
             full = granted == 0 && grant.retryAfterNanos() == 0;
             needed = 0;
-            exhaustedUntil = enough ? now : now + Math.max(LEAST_PAUSE, Math.min(MOST_PAUSE, grant.retryAfterNanos()));
+            exhaustedUntil = enough ? now : now + Math.max(MIN_PAUSE, Math.min(MAX_PAUSE, grant.retryAfterNanos()));
             // Demand may have fallen; the next request raises it again when it has not.
             wanted = Math.max(1, request.wanted() / 2);
             answered();
@@ -308,7 +308,7 @@ public final class LocalLimiter implements AutoCloseable {
 
         /** Whether it is worth renewing before the next use, which would wait for tokens otherwise. */
         synchronized boolean inUse() {
-            return !noLimit && unusedRenewals < MOST_UNUSED_RENEWALS;
+            return !noLimit && unusedRenewals < MAX_UNUSED_RENEWALS;
         }
 
         /** Removes the unused tokens and returns the request that gives them back; null if it is busy or has none. */
@@ -340,8 +340,8 @@ public final class LocalLimiter implements AutoCloseable {
             sweep(now);
             swept = now;
         }
-        if (due.isEmpty() || inFlight.get() >= MOST_IN_FLIGHT) {
-            return due.isEmpty() ? ROUND_NANOS : LEAST_PAUSE / 5;
+        if (due.isEmpty() || inFlight.get() >= MAX_IN_FLIGHT) {
+            return due.isEmpty() ? ROUND_NANOS : MIN_PAUSE / 5;
         }
         renewSome(now);
         return 0;
@@ -350,7 +350,7 @@ public final class LocalLimiter implements AutoCloseable {
     private void renewSome(long now) {
         List<Share> some = new ArrayList<>();
         List<Renew.Share> requests = new ArrayList<>();
-        while (some.size() < LimiterRequest.MOST_RENEWALS && !due.isEmpty()) {
+        while (some.size() < LimiterRequest.MAX_RENEWALS && !due.isEmpty()) {
             Share share = due.remove();
             some.add(share);
             requests.add(share.request(now));
@@ -393,8 +393,8 @@ public final class LocalLimiter implements AutoCloseable {
                 returned.add(rest);
             }
         }
-        for (int from = 0; from < returned.size(); from += LimiterRequest.MOST_RENEWALS) {
-            int to = Math.min(returned.size(), from + LimiterRequest.MOST_RENEWALS);
+        for (int from = 0; from < returned.size(); from += LimiterRequest.MAX_RENEWALS) {
+            int to = Math.min(returned.size(), from + LimiterRequest.MAX_RENEWALS);
             // Without an answer the tokens return when their reservation ends.
             client.submit(new Renew(holder, TTL_NANOS, List.copyOf(returned.subList(from, to))))
                     .exceptionally(failure -> new LimiterReply.Stored());

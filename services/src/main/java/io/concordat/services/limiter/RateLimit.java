@@ -13,14 +13,14 @@ public record RateLimit(long rate, long perNanos, long burst) {
     /** The encoded length. */
     public static final int BYTES = 24;
     /** A burst is counted in parts of a token; this many must fit 64 bits with room to add. */
-    private static final long MOST_PARTS = 1L << 61;
+    private static final long MAX_PARTS = 1L << 61;
 
     public RateLimit {
         if (rate < 1 || perNanos < 1 || burst < 1) {
             throw new IllegalArgumentException("a limit needs a rate, a period and a burst of at least 1, not " + rate
                     + " per " + perNanos + " ns, burst " + burst);
         }
-        if (burst > MOST_PARTS / (perNanos / divisor(rate, perNanos))) {
+        if (burst > MAX_PARTS / (perNanos / divisor(rate, perNanos))) {
             throw new IllegalArgumentException("a burst of " + burst + " is too large beside " + rate + " per "
                     + perNanos + " ns; use a smaller burst or a shorter period");
         }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Election implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
-    private static final long LEAST_PAUSE_MILLIS = 100;
-    private static final long MOST_PAUSE_MILLIS = 5_000;
+    private static final long MIN_PAUSE_MILLIS = 100;
+    private static final long MAX_PAUSE_MILLIS = 5_000;
 
     private final LockClient locks;
     private final String name;
@@ -69,18 +69,18 @@ public final class Election implements AutoCloseable {
     }
 
     private void run() {
-        long pause = LEAST_PAUSE_MILLIS;
+        long pause = MIN_PAUSE_MILLIS;
         while (closed.getCount() > 0) {
             CompletableFuture<HeldLock> waiting = locks.acquireAsync(LockRequest.exclusive("election/" + name));
             candidacy = waiting;
             try {
                 lead(waiting.get());
-                pause = LEAST_PAUSE_MILLIS;
+                pause = MIN_PAUSE_MILLIS;
             } catch (InterruptedException | CancellationException e) {
                 LOG.debug("election {}: the candidacy has ended", name);
             } catch (ExecutionException e) {
                 LOG.warn("election {}: cannot become a candidate, next try in {} ms", name, pause, e.getCause());
-                pause = Math.min(MOST_PAUSE_MILLIS, 2 * pause);
+                pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);
             } finally {
                 waiting.cancel(false);
             }

@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 public record LockOptions(
         Duration ttl, Duration renewalPeriod, int retryCount, Duration retryDelay, Duration timeout, double drift) {
-    private static final Duration LEAST_SESSION = Duration.ofSeconds(30);
+    private static final Duration MIN_SESSION = Duration.ofSeconds(30);
 
     public static final LockOptions DEFAULTS = ofTtl(Duration.ofSeconds(10));
 
@@ -47,6 +47,6 @@ public record LockOptions(
     /** The session timeout. It is at least twice {@code ttl}, so that a session does not end before its holds. */
     Duration session() {
         Duration twice = ttl.multipliedBy(2);
-        return twice.compareTo(LEAST_SESSION) > 0 ? twice : LEAST_SESSION;
+        return twice.compareTo(MIN_SESSION) > 0 ? twice : MIN_SESSION;
     }
 }

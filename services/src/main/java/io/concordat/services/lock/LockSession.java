@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The session of a lock client with its leases and waiting acquisitions. Thread-safe. */
 final class LockSession implements ClientSession.Listener {
     /** Bounds {@code early}, where events of abandoned acquisitions remain. */
-    private static final int MOST_EARLY = 10_000;
+    private static final int MAX_EARLY = 10_000;
 
     private static final Bytes PREFIX = Services.prefix(LockProvider.NAME);
 
@@ -208,7 +208,7 @@ final class LockSession implements ClientSession.Listener {
             acquisition = waiting.remove(ticket);
             if (acquisition == null) {
                 early.put(ticket, decoded);
-                if (early.size() > MOST_EARLY) {
+                if (early.size() > MAX_EARLY) {
                     early.remove(early.keySet().iterator().next());
                 }
             }

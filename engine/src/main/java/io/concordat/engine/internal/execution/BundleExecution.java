@@ -25,7 +25,7 @@ final class BundleExecution {
     private static final int NONCE_LENGTH = 16;
     private static final int ID_LENGTH = 16;
     /** Sessions that one END closes at most: a batch must not take seconds. */
-    private static final int MOST_ENDED = 1_000;
+    private static final int MAX_ENDED = 1_000;
 
     private final GroupContext context;
     private final Sessions sessions;
@@ -100,7 +100,7 @@ final class BundleExecution {
         if (!repeated && proved < sessions.leastIndex()) {
             return ended(bundle, 0, index);
         }
-        List<Session> found = repeated ? List.of() : sessions.of(whose, MOST_ENDED);
+        List<Session> found = repeated ? List.of() : sessions.of(whose, MAX_ENDED);
         found.forEach(session -> {
             LOG.info(
                     "Audit: administrator {} has ended session {} of client {} at index {}. Its locks are free.",

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupMachine {
     /** How often timers may run without a later next deadline: several timers may share one. */
-    private static final int MOST_AT_ONE_DEADLINE = 10_000;
+    private static final int MAX_AT_ONE_DEADLINE = 10_000;
 
     private static final long EXPIRE_AGAIN_NANOS = 1_000_000_000;
 
@@ -213,7 +213,7 @@ public final class GroupMachine {
             } else if (userDeadline <= now) {
                 calls = userDeadline > latest ? 1 : calls + 1;
                 latest = Math.max(latest, userDeadline);
-                if (calls > MOST_AT_ONE_DEADLINE || !user.expire()) {
+                if (calls > MAX_AT_ONE_DEADLINE || !user.expire()) {
                     facts = facts.expiringAfter(now + EXPIRE_AGAIN_NANOS);
                 }
             } else {

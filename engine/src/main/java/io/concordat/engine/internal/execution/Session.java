@@ -172,7 +172,7 @@ final class Session {
         static final Bytes ENDED = Bytes.wrap(new byte[] {0, 't'});
 
         /** The least log index that an OPEN may name. */
-        static final Bytes LEAST_INDEX = Bytes.wrap(new byte[] {0, 'f'});
+        static final Bytes MIN_INDEX = Bytes.wrap(new byte[] {0, 'f'});
 
         private StateKeys() {}
 

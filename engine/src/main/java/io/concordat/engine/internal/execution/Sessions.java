@@ -340,7 +340,7 @@ public final class Sessions {
                 key.end();
                 ids.add(session.id());
             });
-            Bytes least = state.get(StateKeys.LEAST_INDEX);
+            Bytes least = state.get(StateKeys.MIN_INDEX);
             leastIndex = least == null ? 0 : new ByteReader(least).u64();
         }
 
@@ -366,7 +366,7 @@ public final class Sessions {
                 if (oldest.getValue().openedAt() >= leastIndex) {
                     leastIndex = oldest.getValue().openedAt() + 1;
                     state.put(
-                            StateKeys.LEAST_INDEX,
+                            StateKeys.MIN_INDEX,
                             new ByteWriter(8).u64(leastIndex).toBytes());
                 }
             }

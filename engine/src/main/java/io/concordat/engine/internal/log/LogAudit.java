@@ -145,8 +145,8 @@ public final class LogAudit {
      * each chunk of them is verified on all cores.
      */
     static final class ProofAudit {
-        private static final int MOST_ENTRIES = 1_024;
-        private static final long MOST_BYTES = 8 << 20;
+        private static final int MAX_ENTRIES = 1_024;
+        private static final long MAX_BYTES = 8 << 20;
 
         private final KeyValueStore store;
         private final int group;
@@ -182,7 +182,7 @@ public final class LogAudit {
         void see(LogEntry entry) throws StorageException {
             chunk.add(entry);
             bytes += entry.size();
-            if (chunk.size() >= MOST_ENTRIES || bytes >= MOST_BYTES) {
+            if (chunk.size() >= MAX_ENTRIES || bytes >= MAX_BYTES) {
                 judge();
             }
         }

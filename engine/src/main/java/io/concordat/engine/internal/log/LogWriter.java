@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * The one writer of a node's log, shared by its groups: all waiting submissions become one atomic synced write, a
  * drain.
  *
- * <p>The watermark follows the log and never leads it: what drain k made durable is written to the slots after k's
- * sync, and synced beside the first drain that begins 10 ms after the slots were last written, or after 10 ms without a
- * drain, or at close: a second sync beside every drain would cost as much as the drain (ADR 5). A drain with a hard
- * state is done only when log and slot are both synced, in this order. A drain that shortens a log waits for a slot
- * that shows the new end: after a crash between the two, the log would seem to have lost entries. One failed write
- * fails everything, for good: what a failed sync left behind is unknown.
- *
- * <p>Public methods are for any thread and never block; listeners are called on the writer's loop.
+ * <ul>
+ *   <li>The watermark is written after the sync of the log, at most every 10 ms, and at close. A second sync for every
+ *       drain would cost as much as the drain (ADR 5).
+ *   <li>A drain with a hard state is done only when the log and then the watermark are synced.
+ *   <li>A drain that shortens a log waits for a watermark with the new end. Otherwise a crash between the two would
+ *       look like lost entries.
+ *   <li>After one failed write all writes fail, because the state of the disk is unknown.
+ * </ul>
  */
 public final class LogWriter {
     private static final long SLOT_LAG_NANOS = 10_000_000;
@@ -99,7 +99,7 @@ public final class LogWriter {
     }
 
     /** Writes what was submitted, deferrable writes included. */
-    public void hurry() {
+    public void flush() {
         synchronized (gate) {
             if (queue.isEmpty()) {
                 return;
@@ -404,7 +404,7 @@ public final class LogWriter {
         }
     }
 
-    /** Fails the current drain, {@code taken} and all later writes, for good. */
+    /** Fails the current drain, {@code taken} and all later writes permanently. */
     private void fail(String reason, List<Submission> taken) {
         failure = reason;
         stale.clear();

@@ -43,7 +43,7 @@ public record Watermark(
         long place,
         List<PeerIncarnation> peers) {
     /** As many as fit a slot. In a larger group, a replica that restarts cannot detect the rollback of some peers. */
-    static final int MOST_PEERS = 20;
+    static final int MAX_PEERS = 20;
 
     private static final int MAGIC = 0x434f4e57;
     private static final int VERSION = 1;
@@ -51,7 +51,7 @@ public record Watermark(
 
     public Watermark {
         peers = List.copyOf(peers);
-        Invariant.check(peers.size() <= MOST_PEERS, "more peers than a slot holds");
+        Invariant.check(peers.size() <= MAX_PEERS, "more peers than a slot holds");
     }
 
     Bytes encode() {
@@ -101,7 +101,7 @@ public record Watermark(
         OwnIncarnations starts = new OwnIncarnations(boots, in.u64(), incarnations(in));
         long place = in.u64();
         int count = in.u8();
-        if (count > MOST_PEERS) {
+        if (count > MAX_PEERS) {
             throw new MalformedException("a watermark of " + count + " peers");
         }
         List<PeerIncarnation> peers = new ArrayList<>();
@@ -114,7 +114,7 @@ public record Watermark(
 
     private static List<Long> incarnations(ByteReader in) throws MalformedException {
         int starts = in.u8();
-        if (starts > OwnIncarnations.MOST) {
+        if (starts > OwnIncarnations.MAX) {
             throw new MalformedException("a watermark of " + starts + " starts");
         }
         List<Long> incarnations = new ArrayList<>();
@@ -159,7 +159,7 @@ public record Watermark(
      */
     public record OwnIncarnations(long boot, long settled, List<Long> incarnations) {
         /** A peer that has not seen this replica for so many starts cannot detect a rollback. */
-        static final int MOST = 16;
+        static final int MAX = 16;
 
         static final OwnIncarnations NONE = new OwnIncarnations(0, 0, List.of());
 
@@ -171,10 +171,10 @@ public record Watermark(
             List<Long> latest = new ArrayList<>();
             latest.add(incarnation);
             // A start is counted in the log first: the numbers between were starts that failed before they came here.
-            for (long failed = number - 1; failed > boot && latest.size() < MOST; failed--) {
+            for (long failed = number - 1; failed > boot && latest.size() < MAX; failed--) {
                 latest.add(0L);
             }
-            latest.addAll(incarnations.subList(0, Math.min(incarnations.size(), MOST - latest.size())));
+            latest.addAll(incarnations.subList(0, Math.min(incarnations.size(), MAX - latest.size())));
             return new OwnIncarnations(number, settled, latest);
         }
 

@@ -171,7 +171,7 @@ final class WatermarkSlots {
     /** Stores the latest start of a peer; returns whether it is a new one. */
     boolean peerStarted(PeerIncarnation peer) {
         PeerIncarnation before = peers.get(peer.node());
-        if (before == null ? peers.size() >= Watermark.MOST_PEERS : before.boot() >= peer.boot()) {
+        if (before == null ? peers.size() >= Watermark.MAX_PEERS : before.boot() >= peer.boot()) {
             return false;
         }
         peers.put(peer.node(), peer);

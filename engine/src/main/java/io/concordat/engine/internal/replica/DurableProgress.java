@@ -25,7 +25,7 @@ final class DurableProgress {
     private long submitted;
     private long synced;
 
-    /** A write under way, and the lowest index whose entry it puts or removes. */
+    /** A write in flight, and the lowest index whose entry it puts or removes. */
     private record Pending(long ioSeq, long lowestTouched) {}
 
     private record Waiting(long ioSeq, Runnable then) {}

@@ -84,12 +84,12 @@ final class ProofService {
         }
         RecordLog log = context.opened().log();
         if (done.index() > log.durable()) {
-            context.writer().hurry();
+            context.writer().flush();
             return refusal(asked, ErrorCode.NOT_READY, "executed, and not on disk here yet");
         }
         List<LogEntry> entries = log.read(done.index(), done.index(), Integer.MAX_VALUE);
         List<RecordOp.Put> certificates =
-                log.records(RecordKind.CERTIFICATE, done.index(), done.index(), Receipt.MOST_CERTIFICATE);
+                log.records(RecordKind.CERTIFICATE, done.index(), done.index(), Receipt.MAX_CERTIFICATE);
         Bundle bundle = entries.isEmpty() ? null : bundle(entries.get(0), asked);
         if (bundle == null || certificates.isEmpty()) {
             return refusal(asked, ErrorCode.REPLY_DROPPED, "the log begins after batch " + done.index());

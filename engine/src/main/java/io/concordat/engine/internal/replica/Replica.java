@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
     private static final long TICK_NANOS = 10_000_000;
-    private static final int MOST_ADMIN_REQUESTS = 16;
+    private static final int MAX_ADMIN_REQUESTS = 16;
     private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
 
     private final ReplicaContext context;
@@ -61,7 +61,7 @@ public final class Replica extends ReplicaLoop {
     private final Applier applier;
     private final ReplicaSnapshots snapshots;
     private final PendingReads reads;
-    private final Proposals proposals;
+    private final Batcher batcher;
     private final PeerTraffic peers;
     private final Admission clients;
     private final ProofService proofs;
@@ -98,7 +98,7 @@ public final class Replica extends ReplicaLoop {
                 context.opened().tail().index(),
                 applier.applied(),
                 !context.setup().protocol().promises().logsPrecedeCommitment());
-        this.proposals = new Proposals(context, protocol, pending, progress, this);
+        this.batcher = new Batcher(context, protocol, pending, progress, this);
         this.proofs = new ProofService(context, applier);
         EnrolledKeys keys = new EnrolledKeys(
                 context.setup().genesis(),
@@ -184,7 +184,7 @@ public final class Replica extends ReplicaLoop {
         post(() -> {
             step(event);
             if (event instanceof Event.SnapshotInstalled) {
-                proposals.snapshotInstalled();
+                batcher.snapshotInstalled();
             }
         });
     }
@@ -203,7 +203,7 @@ public final class Replica extends ReplicaLoop {
         context.writer().peerStarted(context.opened().log(), peer);
     }
 
-    /** Stops for good and answers what is pending; {@code then} runs on the loop afterwards. */
+    /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
     public void stop(ErrorCode code, String reason, Runnable then) {
         peers.stop();
         postAlways(() -> {
@@ -212,7 +212,7 @@ public final class Replica extends ReplicaLoop {
                 answered = true;
                 applier.stop();
                 ClientFrames.Refusal unknown = new ClientFrames.Refusal(code, reason, 0, false);
-                proposals.stop(unknown);
+                batcher.stop(unknown);
                 while (!adminRequests.isEmpty()) {
                     adminRequests.pollFirstEntry().getValue().accept(new AdminRequest.Outcome.Refused(code, reason));
                 }
@@ -237,7 +237,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     private void request(AdminRequest request, Consumer<AdminRequest.Outcome> requester) {
-        if (adminRequests.size() >= MOST_ADMIN_REQUESTS) {
+        if (adminRequests.size() >= MAX_ADMIN_REQUESTS) {
             requester.accept(new AdminRequest.Outcome.Refused(
                     ErrorCode.BUSY, adminRequests.size() + " requests of administrators are open"));
             return;
@@ -252,8 +252,8 @@ public final class Replica extends ReplicaLoop {
             post(() -> {
                 applier.pauses.since(due);
                 step(new Event.Tick());
-                context.writer().hurry();
-                proposals.tick(now);
+                context.writer().flush();
+                batcher.tick(now);
                 status = protocol.status();
             });
             tickDue = clock.monotonicNanos() + TICK_NANOS;
@@ -300,7 +300,7 @@ public final class Replica extends ReplicaLoop {
     /** Batches and read rounds grow with the load. */
     @Override
     void afterInputs() {
-        proposals.next(now);
+        batcher.next(now);
         Long round = reads.nextRound(now);
         while (round != null) {
             step(new Event.ReadRequested(round));
@@ -394,17 +394,17 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void on(Effect.Accepted effect) {
-            proposals.accepted(effect);
+            batcher.accepted(effect);
         }
 
         @Override
         public void on(Effect.Refused effect) {
-            proposals.refused(effect.proposalId());
+            batcher.refused(effect.proposalId());
         }
 
         @Override
         public void on(Effect.Intake effect) {
-            proposals.intake(effect);
+            batcher.intake(effect);
         }
 
         @Override
@@ -417,7 +417,7 @@ public final class Replica extends ReplicaLoop {
                 stateLoss.noticed();
             }
             logLeader(before, change);
-            proposals.roleChanged(before);
+            batcher.roleChanged(before);
             if (before.role().leads() && !change.role().leads()) {
                 reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
             }
@@ -514,7 +514,7 @@ public final class Replica extends ReplicaLoop {
                 replayed.complete(null);
             }
             postHere(() -> {
-                proposals.applied(index, nextDeadline, entries);
+                batcher.applied(index, nextDeadline, entries);
                 step(new Event.Applied(index));
             });
         }
@@ -552,7 +552,7 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void bundle(Arrival arrival) {
-            postHere(() -> proposals.bundle(arrival, now));
+            postHere(() -> batcher.bundle(arrival, now));
         }
 
         @Override
@@ -585,7 +585,7 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void closed(ClientConnection connection) {
-            post(() -> proposals.closed(connection));
+            post(() -> batcher.closed(connection));
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 abstract class ReplicaLoop {
     /** After so many inputs, timers and other tasks of the loop run. */
-    private static final int MOST_PER_DRAIN = 1_024;
+    private static final int MAX_PER_DRAIN = 1_024;
 
     final Loop loop;
     private final MpscQueue<Runnable> inputs = new MpscQueue<>();
@@ -70,7 +70,7 @@ abstract class ReplicaLoop {
     }
 
     private void drain() {
-        for (int i = 0; i < MOST_PER_DRAIN; i++) {
+        for (int i = 0; i < MAX_PER_DRAIN; i++) {
             Runnable input = inputs.poll();
             if (input == null) {
                 break;

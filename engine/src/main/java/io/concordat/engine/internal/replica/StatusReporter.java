@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers status requests. The state is hashed in the pool, on a frozen view. */
 final class StatusReporter {
-    private static final int MOST_WAITING = 256;
-    private static final long MOST_WAIT_MILLIS = 60_000;
+    private static final int MAX_WAITING = 256;
+    private static final long MAX_WAIT_MILLIS = 60_000;
 
     private final ReplicaContext context;
     private final Applier applier;
@@ -25,7 +25,7 @@ final class StatusReporter {
     private final Backpressure backpressure;
     private final Executor pool;
     private final Supplier<Protocol.Status> status;
-    private final Budget waiting = new Budget(MOST_WAITING);
+    private final Budget waiting = new Budget(MAX_WAITING);
 
     /** {@code status} is thread-safe, so that many requests do not load the replica's loop. */
     StatusReporter(
@@ -48,7 +48,7 @@ final class StatusReporter {
      */
     void requested(ClientConnection from, StatusRequest request, Runnable answered) {
         boolean mayWait = waiting.take(1);
-        long wait = mayWait ? Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MOST_WAIT_MILLIS) : 0;
+        long wait = mayWait ? Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS) : 0;
         applier.freezeAt(request.getAtIndex(), wait * 1_000_000, frozen -> {
             if (mayWait) {
                 waiting.giveBack(1);

@@ -2,7 +2,7 @@
  * One replica of one group. The way of a client's command:
  *
  * <ol> <li>{@code Admission} checks role, room and form of its bundle, and the signature in a {@code VerificationLane}.
- * <li>{@code PendingBundles} stores which client waits; {@code Proposals} fills a batch from the {@code FairQueue}.
+ * <li>{@code PendingBundles} stores which client waits; {@code Batcher} fills a batch from the {@code FairQueue}.
  * Under PBFT the primary adds forwarded bundles ({@code Requests.Forwarded}).
  * <li>{@code Replica} hands the batch to the protocol and carries out the effects: {@code PeerTraffic} sends messages
  * once the writes they depend on are synced; {@code DurableProgress} follows the disk. <li>{@code Applier} executes

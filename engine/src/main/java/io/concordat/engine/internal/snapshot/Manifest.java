@@ -37,10 +37,10 @@ public record Manifest(
         int bucketsPerSection,
         List<Chunk> chunks) {
     /** 64 GiB of state; a longer manifest would not fit a frame. */
-    static final int MOST_CHUNKS = 1 << 16;
+    static final int MAX_CHUNKS = 1 << 16;
 
     /** Most bytes of an encoded manifest. */
-    public static final int MOST_BYTES = (1 << 18) + BucketDigests.LENGTH + MOST_CHUNKS * Chunk.ENCODED;
+    public static final int MAX_BYTES = (1 << 18) + BucketDigests.LENGTH + MAX_CHUNKS * Chunk.ENCODED;
 
     private static final Bytes MAGIC = Bytes.utf8("concordat/snapshot/1\n");
 
@@ -138,8 +138,8 @@ public record Manifest(
 
     private static List<Chunk> chunks(ByteReader in, int sections) throws MalformedException {
         int count = in.count(Chunk.ENCODED);
-        if (count > MOST_CHUNKS) {
-            throw new MalformedException(count + " chunks, the limit is " + MOST_CHUNKS);
+        if (count > MAX_CHUNKS) {
+            throw new MalformedException(count + " chunks, the limit is " + MAX_CHUNKS);
         }
         List<Chunk> chunks = new ArrayList<>(count);
         int last = 0;
@@ -148,7 +148,7 @@ public record Manifest(
             if (chunk.section() < last || chunk.section() >= sections) {
                 throw new MalformedException("section " + chunk.section() + " after " + last + " of " + sections);
             }
-            if (chunk.length() < 1 || chunk.length() > Chunk.MOST) {
+            if (chunk.length() < 1 || chunk.length() > Chunk.MAX) {
                 throw new MalformedException("a chunk of " + chunk.length() + " bytes");
             }
             last = chunk.section();
@@ -166,7 +166,7 @@ public record Manifest(
      */
     public record Chunk(int section, int length, Hash hash, int crc) {
         /** Most bytes of one chunk. */
-        public static final int MOST = SnapshotId.CHUNK_BYTES;
+        public static final int MAX = SnapshotId.CHUNK_BYTES;
 
         static final int ENCODED = 4 + 4 + Hash.LENGTH + 4;
 
@@ -181,7 +181,7 @@ public record Manifest(
 
     /** A manifest on disk: its encoding, then the CRC32C of that. */
     static final class ManifestFile {
-        static final int MOST_BYTES = Manifest.MOST_BYTES + 4;
+        static final int MAX_BYTES = Manifest.MAX_BYTES + 4;
 
         private ManifestFile() {}
 

@@ -305,7 +305,7 @@ public final class SnapshotFetch {
             }
         }
         // At a low rate, a single chunk takes longer.
-        long stalled = STALLED_NANOS + Chunk.MOST * 1_000_000_000L / context.bytesPerSecond();
+        long stalled = STALLED_NANOS + Chunk.MAX * 1_000_000_000L / context.bytesPerSecond();
         if (atWork == 0 && now - progressAt > stalled) {
             fail(false, "no progress for " + stalled / 1_000_000_000 + " s");
             return;

@@ -151,11 +151,11 @@ public sealed interface SnapshotMessage extends Message {
             in.end();
             long index = input.index();
             Bytes payload = input.payload();
-            if (input.term() != 0 || index < 1 || number < -1 || number >= Manifest.MOST_CHUNKS) {
+            if (input.term() != 0 || index < 1 || number < -1 || number >= Manifest.MAX_CHUNKS) {
                 throw new MalformedException(
                         "chunk " + number + " of a snapshot at " + index + " in term " + input.term());
             }
-            int most = kind != PIECE ? 0 : number < 0 ? Manifest.MOST_BYTES : Chunk.MOST;
+            int most = kind != PIECE ? 0 : number < 0 ? Manifest.MAX_BYTES : Chunk.MAX;
             if (payload.length() > most || (kind == PIECE && payload.isEmpty())) {
                 throw new MalformedException("a payload of " + payload.length() + " bytes, at most " + most);
             }

@@ -28,7 +28,7 @@ public final class SnapshotServer {
     /** Pieces that are read for one member at a time. A correct member asks for fewer; more requests are dropped. */
     private static final int READS = 8;
     /** How far a member may be ahead of the rate. A correct one keeps to it, but its requests may arrive together. */
-    private static final int BURST_BYTES = READS * Manifest.Chunk.MOST;
+    private static final int BURST_BYTES = READS * Manifest.Chunk.MAX;
 
     private final SnapshotStore store;
     private final Executor pool;

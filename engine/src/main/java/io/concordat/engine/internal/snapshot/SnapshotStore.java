@@ -58,7 +58,7 @@ public final class SnapshotStore {
     }
 
     private Manifest manifest(String file) throws IOException {
-        return ManifestFile.decode(file, folder.read(file, ManifestFile.MOST_BYTES));
+        return ManifestFile.decode(file, folder.read(file, ManifestFile.MAX_BYTES));
     }
 
     /** Manifests that could not be read at opening. */
@@ -87,7 +87,7 @@ public final class SnapshotStore {
         Chunk chunk = manifest.chunks().get(number);
         Bytes content;
         try {
-            content = folder.read(chunk.file(), Chunk.MOST);
+            content = folder.read(chunk.file(), Chunk.MAX);
         } catch (NoSuchFileException e) {
             return null;
         }
@@ -131,7 +131,7 @@ public final class SnapshotStore {
             if (file.startsWith(PENDING) && !file.endsWith(PART)) {
                 try {
                     found.add(ManifestFile.decode(
-                            MANIFEST + file.substring(PENDING.length()), folder.read(file, ManifestFile.MOST_BYTES)));
+                            MANIFEST + file.substring(PENDING.length()), folder.read(file, ManifestFile.MAX_BYTES)));
                 } catch (DamagedSnapshotException e) {
                     LOG.warn("a transfer begins again: {}", e.getMessage());
                     folder.delete(file);
@@ -181,7 +181,7 @@ public final class SnapshotStore {
         /** Whether the chunk's file is there and intact. */
         boolean holds(Chunk chunk) throws IOException {
             try {
-                return chunk.matches(folder.read(chunk.file(), Chunk.MOST));
+                return chunk.matches(folder.read(chunk.file(), Chunk.MAX));
             } catch (NoSuchFileException e) {
                 return false;
             }

@@ -178,14 +178,14 @@ public final class SnapshotWriter {
         public void write(byte[] from, int offset, int length) throws IOException {
             int part;
             for (int done = 0; done < length; done += part) {
-                part = Math.min(length - done, Chunk.MOST - filled);
+                part = Math.min(length - done, Chunk.MAX - filled);
                 if (filled + part > buffer.length) {
                     int larger = Math.max(2 * buffer.length, filled + part);
-                    buffer = Arrays.copyOf(buffer, Math.min(Chunk.MOST, larger));
+                    buffer = Arrays.copyOf(buffer, Math.min(Chunk.MAX, larger));
                 }
                 System.arraycopy(from, offset + done, buffer, filled, part);
                 filled += part;
-                if (filled == Chunk.MOST) {
+                if (filled == Chunk.MAX) {
                     close();
                 }
             }
@@ -208,7 +208,7 @@ public final class SnapshotWriter {
      */
     public static final class Writing {
         /** How much of keyed state a section holds on average, so that most fit one chunk. */
-        private static final int SECTION_BYTES = Chunk.MOST / 2;
+        private static final int SECTION_BYTES = Chunk.MAX / 2;
 
         private final SnapshotStore.Draft draft;
         private final FrozenGroup frozen;
@@ -269,9 +269,9 @@ public final class SnapshotWriter {
             if (digests == null) {
                 throw new IllegalStateException("finished before it began");
             }
-            if (chunks.size() > Manifest.MOST_CHUNKS) {
+            if (chunks.size() > Manifest.MAX_CHUNKS) {
                 throw new IOException(
-                        "the state has " + chunks.size() + " chunks, a snapshot holds " + Manifest.MOST_CHUNKS);
+                        "the state has " + chunks.size() + " chunks, a snapshot holds " + Manifest.MAX_CHUNKS);
             }
             Manifest manifest = new Manifest(
                     frozen.index(),

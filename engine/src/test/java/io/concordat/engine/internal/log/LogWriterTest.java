@@ -34,7 +34,7 @@ class LogWriterTest {
         node.append(1, 3).written();
         assertThat(disk.asked).containsExactly("log 3");
         node.append(1, 4).written();
-        assertThat(disk.asked).as("nothing more while one is under way").containsExactly("log 3");
+        assertThat(disk.asked).as("nothing more while one is in progress").containsExactly("log 3");
         assertThat(node.reported).isEmpty();
 
         disk.finish(0);
@@ -58,8 +58,8 @@ class LogWriterTest {
 
         node.appendPatiently(1).written();
         assertThat(disk.asked).containsExactly("log 2");
-        node.writer.hurry();
-        node.writer.hurry();
+        node.writer.flush();
+        node.writer.flush();
         node.written();
         assertThat(disk.asked).containsExactly("log 2", "log 1");
         assertThat(node.opened.log().durable()).as("not yet").isEqualTo(3);
@@ -169,7 +169,7 @@ class LogWriterTest {
     }
 
     @Test
-    void R02_R44_R45_oneFailureFailsEverythingForGood() throws Exception {
+    void R02_R44_R45_oneFailureFailsEverythingPermanently() throws Exception {
         LogFixture node = started();
         node.append(1, 1).written();
         node.append(1, 2);

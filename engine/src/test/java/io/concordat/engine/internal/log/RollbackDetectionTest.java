@@ -46,7 +46,7 @@ class RollbackDetectionTest {
         assertThat(disk.lacks(3, 13)).isTrue();
         assertThat(disk.lacks(2, 12)).isFalse();
         assertThat(disk.lacks(4, 14)).isFalse();
-        assertThat(starts(11).start(100, 14).incarnations()).hasSize(OwnIncarnations.MOST);
+        assertThat(starts(11).start(100, 14).incarnations()).hasSize(OwnIncarnations.MAX);
     }
 
     @Test
@@ -62,8 +62,8 @@ class RollbackDetectionTest {
         for (int start = 1; start <= 40; start++) {
             disk = disk.start(start, start);
         }
-        assertThat(disk.incarnations()).hasSize(OwnIncarnations.MOST);
-        assertThat(disk.lacks(40 - OwnIncarnations.MOST + 1, -1)).isTrue();
-        assertThat(disk.lacks(40 - OwnIncarnations.MOST, -1)).isFalse();
+        assertThat(disk.incarnations()).hasSize(OwnIncarnations.MAX);
+        assertThat(disk.lacks(40 - OwnIncarnations.MAX + 1, -1)).isTrue();
+        assertThat(disk.lacks(40 - OwnIncarnations.MAX, -1)).isFalse();
     }
 }

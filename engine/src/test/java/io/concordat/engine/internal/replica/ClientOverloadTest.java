@@ -110,7 +110,7 @@ class ClientOverloadTest extends ClientTraffic {
         assertThat(client.replies()).last().isEqualTo("4+1 BUSY");
         node.submit(client, commands(CLIENT, 3, "c"));
         node.submit(client, commands(CLIENT, 4, "d"));
-        assertThat(client.replies()).as("both are under way now").last().isEqualTo("4+1 BUSY");
+        assertThat(client.replies()).as("both are in progress now").last().isEqualTo("4+1 BUSY");
         assertThat(proposedNumbers()).containsExactly(1L, 2L, 3L, 4L);
     }
 
@@ -228,7 +228,7 @@ class ClientOverloadTest extends ClientTraffic {
         Bundle next =
                 Bundle.commands(ContractNode.identity(CLIENT), 2, List.of(Bytes.utf8("next")), 1, 0, CLIENT::sign);
         node.submit(client, next);
-        assertThat(client.replies()).as("it is under way").hasSize(3);
+        assertThat(client.replies()).as("it is in progress").hasSize(3);
     }
 
     private void submitWaiting(int millis, Bundle bundle) {

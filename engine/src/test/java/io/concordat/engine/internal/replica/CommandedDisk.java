@@ -30,7 +30,7 @@ final class CommandedDisk implements Disk {
         holding = true;
     }
 
-    /** Completes the write under way, and lets later ones through. */
+    /** Completes the write in flight, and lets later ones through. */
     void release() {
         synchronized (this) {
             holding = false;
@@ -40,7 +40,7 @@ final class CommandedDisk implements Disk {
         }
     }
 
-    /** Completes the write under way; false when there is none. */
+    /** Completes the write in flight; false when there is none. */
     boolean completeOne() {
         Runnable next;
         synchronized (this) {
@@ -53,7 +53,7 @@ final class CommandedDisk implements Disk {
         return true;
     }
 
-    /** The write under way and all later ones fail. */
+    /** The write in flight and all later ones fail. */
     void fail(String reason) {
         synchronized (this) {
             failure = reason;

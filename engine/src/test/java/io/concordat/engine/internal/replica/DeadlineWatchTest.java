@@ -2,7 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.internal.replica.Proposals.DeadlineWatch;
+import io.concordat.engine.internal.replica.Batcher.DeadlineWatch;
 import org.junit.jupiter.api.Test;
 
 class DeadlineWatchTest {

@@ -154,7 +154,7 @@ public abstract class ReplicaContract {
         node.disk.release();
         stage.settle();
         assertThat(node.disk.store().syncs() - before)
-                .as("one under way, one for all that waited")
+                .as("one in progress, one for all that waited")
                 .isEqualTo(2);
         assertThat(node.main().events(Event.WriteDone.class)).hasSize(2);
         assertThat(node.side().events(Event.WriteDone.class)).containsExactly(new Event.WriteDone(1));
@@ -220,7 +220,7 @@ public abstract class ReplicaContract {
                 .hasSize(1);
     }
 
-    /** A false number once made a replica stop voting for good, and f+1 such replicas stopped the group. */
+    /** A false number once made a replica stop voting permanently, and f+1 such replicas stopped the group. */
     @Test
     void F04_aFalseNumberInAHelloChangesNothing() {
         Bytes cluster = ContractNode.CLUSTER;

@@ -32,12 +32,12 @@ class ChunkCutterTest {
     @Test
     void whatWasTakenStaysAsItWasWhenMoreIsCut() throws IOException {
         section(1, 100);
-        section(2, Chunk.MOST);
-        section(3, Chunk.MOST + 1);
+        section(2, Chunk.MAX);
+        section(3, Chunk.MAX + 1);
         section(4, 0);
         section(5, 7);
         assertThat(chunks).extracting(Chunk::section).containsExactly(1, 2, 3, 3, 5);
-        assertThat(chunks).extracting(Chunk::length).containsExactly(100, Chunk.MOST, Chunk.MOST, 1, 7);
+        assertThat(chunks).extracting(Chunk::length).containsExactly(100, Chunk.MAX, Chunk.MAX, 1, 7);
         for (int i = 0; i < chunks.size(); i++) {
             assertThat(Hash.of(contents.get(i)))
                     .as("chunk %s", i)

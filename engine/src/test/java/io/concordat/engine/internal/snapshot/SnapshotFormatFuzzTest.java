@@ -63,7 +63,7 @@ class SnapshotFormatFuzzTest {
     void sections() throws Exception {
         InMemoryFolder folder = new InMemoryFolder();
         Manifest manifest = States.write(SnapshotStore.open(folder), 9, States.of(1, 20, 20));
-        Bytes section = folder.read(manifest.chunks().get(0).file(), Chunk.MOST);
+        Bytes section = folder.read(manifest.chunks().get(0).file(), Chunk.MAX);
         survives(section, input -> LoadedSnapshot.putEntries(input, new MerkleState()));
     }
 
@@ -88,7 +88,7 @@ class SnapshotFormatFuzzTest {
 
     @Test
     void aPieceLargerThanAChunkIsRefused() {
-        SnapshotMessage piece = new SnapshotMessage.Piece(5, Hash.ZERO, 3, Bytes.wrap(new byte[Chunk.MOST + 1]));
+        SnapshotMessage piece = new SnapshotMessage.Piece(5, Hash.ZERO, 3, Bytes.wrap(new byte[Chunk.MAX + 1]));
         assertThatThrownBy(() -> codec.decode(new Message.Codec.Input(
                         CONTEXT,
                         piece.kind(),

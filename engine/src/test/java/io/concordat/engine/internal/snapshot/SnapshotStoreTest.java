@@ -42,7 +42,7 @@ class SnapshotStoreTest {
 
         assertThat(loaded.state().root()).isEqualTo(state.root()).isEqualTo(written.root());
         assertThat(loaded.state().get(Bytes.utf8("key-4711"))).isEqualTo(state.get(Bytes.utf8("key-4711")));
-        assertThat(written.chunks()).hasSizeGreaterThan(3).allMatch(c -> c.length() <= Chunk.MOST);
+        assertThat(written.chunks()).hasSizeGreaterThan(3).allMatch(c -> c.length() <= Chunk.MAX);
         assertThat(loaded.manifest().id()).isEqualTo(written.id());
     }
 

@@ -63,7 +63,7 @@ class MerkleStateTest {
 
     @Test
     void aSnapshotHasRoomForEveryBucket() {
-        assertThat(BucketDigests.BUCKETS + 1).isEqualTo(SnapshotId.MOST_SECTIONS);
+        assertThat(BucketDigests.BUCKETS + 1).isEqualTo(SnapshotId.MAX_SECTIONS);
     }
 
     @Test

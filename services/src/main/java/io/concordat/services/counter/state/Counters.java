@@ -212,7 +212,7 @@ public final class Counters implements StateMachine {
         return new CounterList(found, more[0]);
     }
 
-    /** At most the earliest deadline: one that was taken away since then causes a call of {@link #expire} in vain. */
+    /** At most the earliest deadline. One that was removed since then causes a needless call of {@link #expire}. */
     @Override
     public long nextDeadline() {
         Bytes earliest = opened().get(DEADLINES);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Bucket(RateLimit limit, long used, long at, List<Reservation> reservations) {
     /** Clients that may reserve tokens of one name at a time; others ask for each decision. */
-    static final int MOST_RESERVATIONS = 256;
+    static final int MAX_RESERVATIONS = 256;
 
     /** Tokens that {@code holder} may spend until {@code ends}, in cluster time. */
     record Reservation(Bytes holder, long tokens, long ends) {}
@@ -173,7 +173,7 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
     /**
      * Renews the reservation of {@code holder}. What it neither holds nor returns counts as spent now.
      *
-     * @param holds unspent tokens that the client continues to use while this command is under way
+     * @param holds unspent tokens that the client continues to use while this command is in flight
      * @param returned unspent tokens that it has given up
      * @param wanted tokens that it would like to have afterwards
      * @param ends the end of the new reservation in cluster time
@@ -184,7 +184,7 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
         long kept = Math.min(holds, before);
         long spent = before - kept - Math.min(returned, before - kept);
         Bucket settled = spent(spent).with(holder, null);
-        boolean room = settled.reservations.size() < MOST_RESERVATIONS;
+        boolean room = settled.reservations.size() < MAX_RESERVATIONS;
         long added = room ? Math.max(0, settled.share(wanted) - kept) : 0;
         if (kept + added == 0) {
             return new Renewal(settled, 0, 0);

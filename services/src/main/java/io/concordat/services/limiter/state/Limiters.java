@@ -44,7 +44,7 @@ public final class Limiters implements StateMachine {
     private static final int SWEPT_AT_ONCE = 1_000;
     private static final int LISTED_AT_ONCE = 500;
     /** A reservation lasts this long at most, so that the tokens of a client that died return. */
-    private static final long MOST_TTL_NANOS = 60_000_000_000L;
+    private static final long MAX_TTL_NANOS = 60_000_000_000L;
 
     private final int nameBytes;
     /** The clients that may say which limits hold; empty: all. */
@@ -181,7 +181,7 @@ public final class Limiters implements StateMachine {
     }
 
     private LimiterReply renew(Renew renew, long now) {
-        long ends = now + Math.min(renew.ttlNanos(), MOST_TTL_NANOS);
+        long ends = now + Math.min(renew.ttlNanos(), MAX_TTL_NANOS);
         List<Renewed.Granted> grants = new ArrayList<>(renew.shares().size());
         for (Renew.Share share : renew.shares()) {
             boolean named = !share.name().isEmpty() && share.name().length() <= nameBytes;

@@ -23,7 +23,7 @@ import java.util.TreeMap;
  */
 final class DeadlockDetector {
     /** A longer cycle is cut. */
-    private static final int MOST_STEPS = 1_000;
+    private static final int MAX_STEPS = 1_000;
 
     private long round;
     private final ArrayDeque<OwnerState> toVisit = new ArrayDeque<>();
@@ -184,6 +184,6 @@ final class DeadlockDetector {
             at = edge.from();
         } while (at != arrival);
         Collections.reverse(steps);
-        return steps.size() <= MOST_STEPS ? steps : List.copyOf(steps.subList(0, MOST_STEPS));
+        return steps.size() <= MAX_STEPS ? steps : List.copyOf(steps.subList(0, MAX_STEPS));
     }
 }

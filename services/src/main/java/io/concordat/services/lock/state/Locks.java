@@ -125,7 +125,7 @@ public final class Locks implements StateMachine {
     /** Answers a query with one page of at most {@link LockLimits#answerBytes}. */
     static final class LockPages {
         /** Most owners that are named as holders for one waiter. */
-        private static final int MOST_IN_THE_WAY = 16;
+        private static final int MAX_IN_THE_WAY = 16;
 
         private static final int OVERHEAD = 64;
 
@@ -220,7 +220,7 @@ public final class Locks implements StateMachine {
             left -= OVERHEAD + owner.label().length() + lock.name.length();
             List<LockOwner> inTheWay = new ArrayList<>();
             for (Hold hold : lock.holds.values()) {
-                if (inTheWay.size() == MOST_IN_THE_WAY) {
+                if (inTheWay.size() == MAX_IN_THE_WAY) {
                     break;
                 }
                 left -= OVERHEAD + hold.owner.id.label().length();

@@ -129,7 +129,7 @@ final class Equivocation {
     /** B2: votes for every proposal and every vote that it receives, and also for random digests. */
     static final class DoubleVote extends Behaviour {
         private static final int RANDOM_PERCENT = 30;
-        private static final int MOST_KEPT = 4_096;
+        private static final int MAX_KEPT = 4_096;
 
         private final SortedSet<String> answered = new TreeSet<>();
 
@@ -146,7 +146,7 @@ final class Equivocation {
         }
 
         private void voteFor(int member, Statement statement, ByzantineReplica replica) {
-            if (answered.size() >= MOST_KEPT) {
+            if (answered.size() >= MAX_KEPT) {
                 answered.clear();
             }
             // Only once: two such replicas would answer each other for ever.

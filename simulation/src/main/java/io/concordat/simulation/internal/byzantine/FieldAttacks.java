@@ -73,7 +73,7 @@ public final class FieldAttacks {
     private final Map<String, List<Object>> values = new HashMap<>();
     private final TreeMap<String, Target> targets = new TreeMap<>();
 
-    /** One kind of message. It has its own random numbers, so that it meets similar attacks when others are left out. */
+    /** One kind of message. It has its own random numbers, so it meets similar attacks when others are left out. */
     private final class Target {
         final RandomSource draw;
         final boolean attacked;

@@ -74,8 +74,8 @@ final class InvalidMessages {
     static final class Garbage extends Behaviour {
         private static final int PERCENT = 5;
         private static final int KNOWN_KINDS = 20;
-        private static final int MOST_BODY = 2_000;
-        private static final int MOST_PAYLOAD = 20_000;
+        private static final int MAX_BODY = 2_000;
+        private static final int MAX_PAYLOAD = 20_000;
 
         @Override
         void tick(ByzantineReplica replica) {
@@ -89,8 +89,8 @@ final class InvalidMessages {
                                     kind,
                                     replica.anyNumber() >>> replica.below(64),
                                     replica.anyNumber() >>> replica.below(64),
-                                    replica.anyBytes(MOST_BODY),
-                                    List.of(replica.anyBytes(MOST_PAYLOAD)),
+                                    replica.anyBytes(MAX_BODY),
+                                    List.of(replica.anyBytes(MAX_PAYLOAD)),
                                     lane));
                 }
             }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * batches between the two. Batches are numbered from 1.
  */
 final class DiskContents {
-    private static final int MOST_UNDONE = 8;
-    private static final int MOST_UNSEEN = 4_096;
+    private static final int MAX_UNDONE = 8;
+    private static final int MAX_UNSEEN = 4_096;
 
     private TreeMap<Bytes, Bytes> seen = new TreeMap<>();
     /** Written, but not yet in {@link #seen}. A process seldom reads its log, so the map is only updated for a read. */
@@ -72,7 +72,7 @@ final class DiskContents {
             unseen.addAll(changes);
         }
         unsynced.add(new Written(++written, changes));
-        if (unseen.size() > MOST_UNSEEN) {
+        if (unseen.size() > MAX_UNSEEN) {
             rebuildSeen();
         }
     }
@@ -87,7 +87,7 @@ final class DiskContents {
                 apply(durable, change, undone);
             }
             undo.addLast(undone);
-            if (undo.size() > MOST_UNDONE) {
+            if (undo.size() > MAX_UNDONE) {
                 undo.removeFirst();
             }
             observer.synced(oldest.changes);

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /** What clients may rely on: the order, the meaning and the uniqueness of their operations, and their events. */
 public final class ClientInvariants {
     /** Virtual time; without other clients that flood the cluster, a request takes some milliseconds. */
-    private static final long MOST_WAIT_NANOS = 250_000_000;
+    private static final long MAX_WAIT_NANOS = 250_000_000;
 
     private final Checks checks;
     private final Workload.Model model;
@@ -129,10 +129,10 @@ public final class ClientInvariants {
     /** A client that asks for little is served soon, however other clients behave. */
     public void served(String what, Outcome outcome, long nanos) {
         checks.require(
-                outcome instanceof Outcome.Reply && nanos <= MOST_WAIT_NANOS,
+                outcome instanceof Outcome.Reply && nanos <= MAX_WAIT_NANOS,
                 "small-client-served",
                 () -> what + " -> " + outcome + " after " + nanos / 1_000_000 + " ms, at most "
-                        + MOST_WAIT_NANOS / 1_000_000);
+                        + MAX_WAIT_NANOS / 1_000_000);
     }
 
     /** The client of this session has died. The session, with all its locks, must end with its lifetime. */

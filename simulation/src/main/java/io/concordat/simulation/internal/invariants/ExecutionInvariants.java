@@ -19,7 +19,7 @@ public final class ExecutionInvariants {
     /** Simulated clocks drift by up to 5 %, and replicas allow for 1/128. */
     private static final double PACE = 1.06;
 
-    private static final int MOST_REPEATS = 25;
+    private static final int MAX_REPEATS = 25;
 
     private final Checks checks;
     private final LongSupplier now;
@@ -104,7 +104,7 @@ public final class ExecutionInvariants {
         repeats.count = second == repeats.second ? repeats.count + 1 : 1;
         repeats.second = second;
         checks.require(
-                repeats.count <= MOST_REPEATS,
+                repeats.count <= MAX_REPEATS,
                 "no-endless-repeats",
                 () -> bundle + " was agreed on " + repeats.count + " times within a second, at last at " + index);
     }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 final class Channel {
     /** With a longer backlog, the buffers of a slow link are full and frames are dropped. */
-    private static final long MOST_BACKLOG_NANOS = 3_000_000_000L;
+    private static final long MAX_BACKLOG_NANOS = 3_000_000_000L;
 
     private static final long RETRANSMIT_NANOS = 200_000_000;
 
@@ -83,7 +83,7 @@ final class Channel {
             time.after(link.latency(random), null, Activity.CONNECT, end.damaged);
             return true;
         }
-        if (busyUntil - time.now() > MOST_BACKLOG_NANOS) {
+        if (busyUntil - time.now() > MAX_BACKLOG_NANOS) {
             return false;
         }
         bytesInFlight += bytes;

@@ -51,12 +51,12 @@ public record Scenario(int nodes, List<Integer> twins, List<Integer> sides) {
      * one of them.
      */
     public record Scope(int nodes, int twins, int rounds) {
-        private static final int MOST_COPIES = 16;
+        private static final int MAX_COPIES = 16;
 
         public Scope {
-            if (nodes < 4 || twins < 1 || rounds < 1 || nodes + twins > MOST_COPIES) {
+            if (nodes < 4 || twins < 1 || rounds < 1 || nodes + twins > MAX_COPIES) {
                 throw new IllegalArgumentException("a scope has 4 or more nodes, twins, rounds, and at most "
-                        + MOST_COPIES + " copies: " + nodes + " nodes, " + twins + " twins, " + rounds + " rounds");
+                        + MAX_COPIES + " copies: " + nodes + " nodes, " + twins + " twins, " + rounds + " rounds");
             }
         }
 

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * has a few. A record holds the signed bytes, so that a replica sends the same bytes again after a restart. {@link
  * PbftPromises} lists which record must be durable before which message is sent.
  */
-final class OwnVoteStore {
+final class PbftRecords {
     static final int VIEW_CHANGE = 0;
     static final int NEW_VIEW = 1;
     static final int STABLE = 2;
@@ -50,7 +50,7 @@ final class OwnVoteStore {
     private static final int OTHER_BODY = 3;
     private static final int PLACES = 4;
 
-    private OwnVoteStore() {}
+    private PbftRecords() {}
 
     /**
      * An accepted proposal and the PREPARE for it, which its own primary does not send. The batch is the slot's body.

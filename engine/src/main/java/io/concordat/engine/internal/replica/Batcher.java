@@ -23,13 +23,13 @@ import java.util.TreeMap;
  * <p>Batches grow with the load and never wait for a timer: while {@link #UNSYNCED} proposals are not yet synced, only
  * a full batch follows.
  */
-final class Proposals {
+final class Batcher {
     private static final int UNSYNCED = 2;
     /** Of full batches. More would only delay the bundles that arrive next. */
-    private static final int MOST_UNSYNCED = 8;
+    private static final int MAX_UNSYNCED = 8;
 
     private static final ClientFrames.Refusal NO_SPACE =
-            new ClientFrames.Refusal(ErrorCode.NO_SPACE, "the disk is full but for its reserve");
+            new ClientFrames.Refusal(ErrorCode.NO_SPACE, "free space is below disk.reserve");
 
     private final ReplicaContext context;
     private final Protocol protocol;
@@ -43,7 +43,7 @@ final class Proposals {
     private long lastProposal;
     private Effect.Intake intake = Effect.Intake.OPEN;
 
-    Proposals(
+    Batcher(
             ReplicaContext context,
             Protocol protocol,
             PendingBundles pending,
@@ -102,7 +102,7 @@ final class Proposals {
         boolean due = deadlines.due(protocol.proposableTime(now));
         while (leads() && intake.taken() && protocol.proposable()) {
             boolean full = queue.bytes() >= batchBytes;
-            boolean room = progress.unsyncedProposals() < (full ? MOST_UNSYNCED : UNSYNCED);
+            boolean room = progress.unsyncedProposals() < (full ? MAX_UNSYNCED : UNSYNCED);
             List<Entry> batch = room ? nextBatch() : List.of();
             if (batch.isEmpty() && !due) {
                 return;
