@@ -6,6 +6,7 @@ import io.concordat.config.Settings;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What decides the result of a command beside the log: limits that are applied when it is executed, services, and
@@ -13,6 +14,9 @@ import java.util.stream.Collectors;
  */
 public record ExecutionRules(SortedMap<String, String> values) {
     private static final String MACHINE = "state machine";
+
+    /** Raise it with every change of the engine after which one log gives other results. */
+    private static final String REVISION = "2";
 
     /** {@code machine}: {@link io.concordat.api.StateMachine#version}. */
     public static ExecutionRules of(Limits limits, Settings settings, String machine) {
@@ -26,6 +30,7 @@ public record ExecutionRules(SortedMap<String, String> values) {
         StateQuota.Bounds state = StateQuota.Bounds.of(settings);
         values.put("limits.state-bytes", Long.toString(state.total()));
         values.put("limits.state-bytes-per-client", Long.toString(state.perClient()));
+        values.put("engine revision", REVISION);
         values.put(MACHINE, machine.replace('\n', ' '));
         return new ExecutionRules(values);
     }
@@ -35,9 +40,10 @@ public record ExecutionRules(SortedMap<String, String> values) {
         return Integer.parseInt(values.getOrDefault("limits.sessions", "0"));
     }
 
-    /** {@link io.concordat.api.StateMachine#version}. */
-    public String machine() {
-        return value(MACHINE);
+    /** Whether the end of a session has the same effect under both: it calls the machine, which may emit events. */
+    public boolean endsSessionsLike(ExecutionRules other) {
+        return Stream.of(MACHINE, "engine revision", "limits.state-bytes", "limits.session-event-bytes")
+                .allMatch(key -> value(key).equals(other.value(key)));
     }
 
     /** One line per value, so that a later build can name what it does not know. */

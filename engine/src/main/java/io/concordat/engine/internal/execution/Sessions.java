@@ -210,10 +210,8 @@ public final class Sessions {
         if (session == null || overflown.contains(id)) {
             return;
         }
-        // Twice the bound for commands: a key gets backpressure before it loses a session.
-        long mostOfKey = 2 * quota.unacknowledgedPerKey();
         if (session.eventBytes + Session.cost(event) > limits.sessionEventBytes()
-                || session.use.eventBytes > mostOfKey) {
+                || session.use.eventBytes > quota.eventsPerKey(session.events.isEmpty())) {
             overflown.add(session.id());
             return;
         }

@@ -53,6 +53,14 @@ final class StateQuota {
     }
 
     /**
+     * Beyond so many bytes of events of its key, a session that gets another one ends. Sessions that have acknowledged
+     * everything end last. It does not depend on free space, which other clients control.
+     */
+    long eventsPerKey(boolean acknowledged) {
+        return bounds.total() / 8 * (acknowledged ? 3 : 2);
+    }
+
+    /**
      * What the unacknowledged replies and events of one client key may take: an eighth of the state's bound, and not
      * more than is free. A 64th is always allowed, because commands that free space have replies too.
      */

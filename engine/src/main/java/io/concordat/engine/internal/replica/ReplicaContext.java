@@ -243,7 +243,7 @@ public record ReplicaContext(
         private long firstThatDepends(ExecutionRules before, ExecutionRules rules, GroupMachine state)
                 throws StorageException {
             boolean keepsAll = state.sessions() <= Math.min(before.sessions(), rules.sessions());
-            return keepsAll && before.machine().equals(rules.machine())
+            return keepsAll && before.endsSessionsLike(rules)
                     ? first(EXECUTE, state.nextTimer())
                     : first(CHANGE_SESSIONS, state.nextDeadline());
         }
