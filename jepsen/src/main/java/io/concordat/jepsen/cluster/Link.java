@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +156,8 @@ final class Link {
         private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
         private long lastArrival = System.nanoTime();
         private boolean reading;
-        private boolean waiting;
+        private @Nullable ScheduledFuture<?> wakeUp;
+        private long wakeAt;
         private boolean ended;
 
         private record Piece(ByteBuf bytes, long arrival) {}
@@ -184,8 +186,8 @@ final class Link {
             if (ended && pieces.isEmpty()) {
                 // After everything before it was written.
                 to.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> connection.close(false));
-            } else if (!due()) {
-                // A receiver that does not read stops its sender.
+            } else if (to.isWritable()) {
+                // Otherwise the receiver does not read, which stops its sender until the channel is writable again.
                 long free = direction.freeAt - QUEUE_NANOS;
                 boolean room = !ended && !reading && pieces.size() < MAX_PIECES;
                 if (room && free - System.nanoTime() <= 0) {
@@ -205,13 +207,13 @@ final class Link {
         }
 
         private void comeBack(long at) {
-            if (!waiting) {
-                waiting = true;
+            if (wakeUp == null || (at - wakeAt < 0 && wakeUp.cancel(false))) {
+                wakeAt = at;
                 Runnable again = () -> {
-                    waiting = false;
+                    wakeUp = null;
                     move();
                 };
-                from.eventLoop().schedule(again, at - System.nanoTime(), TimeUnit.NANOSECONDS);
+                wakeUp = from.eventLoop().schedule(again, at - System.nanoTime(), TimeUnit.NANOSECONDS);
             }
         }
 
