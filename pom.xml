@@ -68,6 +68,8 @@
     <jmh.version>1.37</jmh.version>
     <!-- Histories recorded elsewhere, and the switch that rewrites text scripts, reach the tests through this. -->
     <test.jvm.arguments />
+    <!-- Tests and their node processes are too short for the optimizing compiler, which would take half of the CPU. -->
+    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and nothing else. -->
     <test.groups />
     <test.excluded.groups>nightly</test.excluded.groups>
@@ -277,7 +279,10 @@
           <version>3.5.4</version>
           <configuration>
             <rerunFailingTestsCount>0</rerunFailingTestsCount>
-            <argLine>-Xmx1g ${test.jvm.arguments}</argLine>
+            <argLine>-Xmx1g ${test.jvm.compiler} ${test.jvm.arguments}</argLine>
+            <environmentVariables>
+              <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.jvm.compiler}</CONCORDAT_NODE_OPTIONS>
+            </environmentVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <useModulePath>false</useModulePath>
@@ -429,6 +434,7 @@
       <id>nightly</id>
       <properties>
         <test.groups>nightly</test.groups>
+        <test.jvm.compiler />
         <test.excluded.groups />
       </properties>
     </profile>

@@ -160,8 +160,8 @@ class UsageTest {
     }
 
     @Test
-    void optionsOfACommandStandBehindIt() {
-        assertThat(Ran.concordat("-o", "json", "status").exits(2).err()).contains("behind the command");
+    void optionsOfACommandComeAfterIt() {
+        assertThat(Ran.concordat("-o", "json", "status").exits(2).err()).contains("after the command");
     }
 
     @ParameterizedTest

@@ -175,6 +175,11 @@ public final class NodeProcesses {
         if (archive != null) {
             command.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off"));
         }
+        String options =
+                System.getenv().getOrDefault("CONCORDAT_NODE_OPTIONS", "").strip();
+        if (!options.isEmpty()) {
+            command.addAll(List.of(options.split("\\s+")));
+        }
         command.add(NodeMain.class.getName());
         command.add(home.toString());
         Path log = log(node);

@@ -21,6 +21,9 @@ public final class ClientInvariants {
     /** Virtual time; without other clients that flood the cluster, a request takes some milliseconds. */
     private static final long MAX_WAIT_NANOS = 250_000_000;
 
+    /** Too many reads of the client wait, the state machine has thrown, or its answer is too long. */
+    private static final Set<String> FINAL_FOR_READS = Set.of("BUSY", "INTERNAL", "REPLY_DROPPED");
+
     private final Checks checks;
     private final Workload.Model model;
     private long modelled = -1;
@@ -190,8 +193,10 @@ public final class ClientInvariants {
 
     /** A client repeats a read until its timeout, so no single node can make it give up earlier. */
     public void readEnded(Outcome outcome, long nanos, long timeoutNanos) {
+        boolean answered = outcome instanceof Outcome.Reply
+                || (outcome instanceof Outcome.Refused refused && FINAL_FOR_READS.contains(refused.code()));
         checks.require(
-                !(outcome instanceof Outcome.Unknown) || nanos >= timeoutNanos,
+                answered || nanos >= timeoutNanos,
                 "read-waits-for-answer",
                 () -> "a read with a timeout of " + timeoutNanos / 1_000_000 + " ms ends after " + nanos / 1_000_000
                         + " ms with " + outcome);
