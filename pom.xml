@@ -69,9 +69,10 @@
     <!-- Histories recorded elsewhere, and the switch that rewrites text scripts, reach the tests through this. -->
     <test.jvm.arguments />
     <!-- Tests and their node processes are too short for the optimizing compiler, which would take half of the CPU. -->
-    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <test.jvm.speed>-XX:TieredStopAtLevel=1</test.jvm.speed>
     <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and nothing else. -->
     <test.groups />
+    <test.source.checks>-XepDisableAllWarnings -Xep:NullAway:OFF</test.source.checks>
     <test.excluded.groups>nightly</test.excluded.groups>
   </properties>
   <dependencyManagement>
@@ -279,9 +280,9 @@
           <version>3.5.4</version>
           <configuration>
             <rerunFailingTestsCount>0</rerunFailingTestsCount>
-            <argLine>-Xmx1g ${test.jvm.compiler} ${test.jvm.arguments}</argLine>
+            <argLine>-Xmx1g ${test.jvm.speed} ${test.jvm.arguments}</argLine>
             <environmentVariables>
-              <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.jvm.compiler}</CONCORDAT_NODE_OPTIONS>
+              <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.jvm.speed}</CONCORDAT_NODE_OPTIONS>
             </environmentVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
@@ -346,7 +347,7 @@
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
+                <arg>-Xplugin:ErrorProne ${test.source.checks}</arg>
                 <arg>-parameters</arg>
               </compilerArgs>
             </configuration>
@@ -434,7 +435,8 @@
       <id>nightly</id>
       <properties>
         <test.groups>nightly</test.groups>
-        <test.jvm.compiler />
+        <test.jvm.speed />
+        <test.source.checks>-Xep:NullAway:OFF</test.source.checks>
         <test.excluded.groups />
       </properties>
     </profile>

@@ -8,6 +8,10 @@
   </parent>
   <artifactId>concordat-simulation</artifactId>
   <name>Concordat simulation</name>
+  <properties>
+    <!-- Simulations run long enough for the optimizing compiler, and need no concurrent collector. -->
+    <test.jvm.speed>-XX:+UseParallelGC -Xmn256m</test.jvm.speed>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>
