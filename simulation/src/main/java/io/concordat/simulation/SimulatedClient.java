@@ -58,6 +58,7 @@ final class SimulatedClient {
     private @Nullable ClusterClient client;
     private @Nullable ClientSession session;
     private long timeToLive;
+    private long pausedUntil;
     private @Nullable ServiceUser services;
     private boolean opening;
     private boolean quiet;
@@ -125,6 +126,7 @@ final class SimulatedClient {
         }
         Incarnation next = new Incarnation(machine, incarnation.number() + 1, name());
         incarnation = next;
+        pausedUntil = 0;
         inFlight = 0;
         session = null;
         opening = false;
@@ -168,7 +170,13 @@ final class SimulatedClient {
     }
 
     void pause(long nanos) {
+        pausedUntil = Math.max(pausedUntil, cluster.time.now() + nanos);
         incarnation.freezeUntil(cluster.time.now() + nanos);
+    }
+
+    /** Tasks that a pause has delayed run at this time, also after the end of the faults. */
+    long pausedUntil() {
+        return pausedUntil;
     }
 
     /** Opens many sessions at once, sends all commands in each, and closes them. */

@@ -202,7 +202,8 @@ public final class Simulation {
                 smallest.messages().stream().map(name -> '"' + name + '"').collect(Collectors.joining(", "));
         return smallest.story() + "\nreplay: .time(Duration.parse(\"" + smallest.time() + "\")).onlyFaults(Set.of("
                 + faults + "))" + (messages().isEmpty() ? "" : ".onlyMessages(Set.of(" + messages + "))")
-                + ".trace(Trace.to(System.out)).run(" + failed.seed() + ")";
+                + ".seeds(" + failed.seed() + ", " + failed.seed() + ").run().orThrow()"
+                + "\nAdd .trace(Trace.to(System.out)) to see every event.";
     }
 
     /** Runs one seed on the calling thread. */

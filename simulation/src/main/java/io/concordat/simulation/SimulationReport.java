@@ -86,6 +86,11 @@ public final class SimulationReport {
         return traceHash;
     }
 
+    @Override
+    public synchronized String toString() {
+        return seeds + " seeds, " + failures.size() + " failures, " + events + " events, faults " + faults.fired();
+    }
+
     /** Throws {@link AssertionError} with every failed seed and its violation, and the first one shrunk. */
     public void orThrow() {
         if (!passed()) {

@@ -195,7 +195,7 @@ final class SimulationRun {
          * fail. What lasts longer than its bound is not a remnant, and the cluster must cope with it.
          */
         private void awaitRemnants() {
-            long last = time.now();
+            long last = clients.stream().mapToLong(SimulatedClient::pausedUntil).reduce(time.now(), Math::max);
             for (SimulatedNode node : nodes) {
                 last = Math.max(last, node.disk.faults().lastReturn());
                 for (SimulatedNode other : nodes) {

@@ -48,6 +48,11 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
 
         /** The correct answer to {@code query} in the state right after {@code place}. */
         Bytes answer(long place, Bytes query, Bytes answered);
+
+        /** A command and its reply in the report of a violation. */
+        default String describe(Bytes command, Bytes reply) {
+            return command + " -> " + reply;
+        }
     }
 
     /**
@@ -107,6 +112,15 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
         public Bytes answer(long place, Bytes query, Bytes answered) {
             check.answer(request(query), decoded(query, answered));
             return answered;
+        }
+
+        @Override
+        public String describe(Bytes command, Bytes reply) {
+            try {
+                return request(command) + " -> " + decoded(command, reply);
+            } catch (AssertionError | RuntimeException unreadable) {
+                return Model.super.describe(command, reply);
+            }
         }
 
         private Q request(Bytes bytes) {

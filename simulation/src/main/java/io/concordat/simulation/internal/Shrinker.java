@@ -114,11 +114,13 @@ public final class Shrinker {
                     + " and static fields in the state machine, the workload and its model.";
         }
         List<String> lines = new ArrayList<>();
-        lines.add("seed " + failed.seed() + " needs " + faults.size() + " of "
-                + numbers(failed).size() + " faults" + (faults.isEmpty() ? "" : ":"));
+        lines.add((inTime() ? "the smallest run" : "the smallest run found in time") + " of seed " + failed.seed()
+                + " has " + faults.size() + " of " + numbers(failed).size() + " faults"
+                + (faults.isEmpty() ? "" : ":"));
         result.faultList().forEach(fault -> lines.add("  " + fault));
         if (!messages.isEmpty()) {
-            lines.add("it needs attacks on " + String.join(", ", messages) + "; the last ones:");
+            lines.add("attacks on " + String.join(", ", messages)
+                    + " remain; they may only influence the timing. The last ones:");
             lines.addAll(story.attacks.values());
         }
         lines.add("its last messages:");

@@ -275,7 +275,8 @@ final class AnyField extends Behaviour {
 
         @Override
         public List<Frame> toClient(Bytes key, Frame frame) {
-            return counted(answers.instead(frame, key.hashCode() & 0xffff, now()), frame);
+            int client = key.hashCode() | Integer.MIN_VALUE; // negative, unlike the number of a node
+            return counted(answers.instead(frame, client, now()), frame);
         }
     }
 }

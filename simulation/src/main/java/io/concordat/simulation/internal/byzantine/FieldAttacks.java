@@ -50,7 +50,7 @@ public final class FieldAttacks {
     private static final int FLOOD = 5_000;
 
     private static final int MAX_FLOODS = 2;
-    private static final int ATTEMPTS = 4;
+    private static final int FIELDS_PER_COPY = 8;
     private static final int MAX_ID_BYTES = 32;
     private static final double FOCUS = 0.25;
     /** After a change of these fields the sender cannot sign the message. */
@@ -148,9 +148,13 @@ public final class FieldAttacks {
     synchronized boolean does(String action, Object message, int receiver) {
         boolean attacked = target(message).attacked;
         if (attacked) {
-            scope.trace().accept(() -> "to=" + receiver + " " + action + " " + MessageFields.name(message));
+            scope.trace().accept(() -> to(receiver) + " " + action + " " + MessageFields.name(message));
         }
         return attacked;
+    }
+
+    private static String to(int receiver) {
+        return receiver < 0 ? "to=client" : "to=" + receiver;
     }
 
     /** How often each field was changed, by the state of the sender. */
@@ -290,18 +294,19 @@ public final class FieldAttacks {
                 : attacked(attack, message, receiver, sealing);
     }
 
-    /** For a message that the adversary has invented: an attack of its own, whatever attack is running. */
+    /** For a message that the adversary has invented: attacks of its own, whatever attack is running. */
     synchronized List<Object> changedOnce(Object message, int receiver, Sealing sealing) {
         RandomSource draw = target(message).draw;
-        if (draw.chance(0.5)) {
-            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-                List<Object> others = attacked(next(message, 0, draw), message, receiver, sealing);
-                if (others.isEmpty() || others.get(0) != message) {
-                    return others;
-                }
-            }
+        List<Object> copies = new ArrayList<>();
+        // More copies of a message with many fields, so that each field has a similar chance.
+        int attempts = draw.chance(0.5)
+                ? 1 + MessageFields.of(message, draw, Sealing.NONE).size() / FIELDS_PER_COPY
+                : 0;
+        for (int attempt = 0; attempt < attempts; attempt++) {
+            copies.addAll(attacked(next(message, 0, draw), message, receiver, sealing));
         }
-        return List.of(message);
+        copies.removeIf(copy -> copy == message);
+        return copies.isEmpty() ? List.of(message) : copies;
     }
 
     private List<Object> attacked(Attack attack, Object message, int receiver, Sealing sealing) {
@@ -318,7 +323,7 @@ public final class FieldAttacks {
         target.changes++;
         counts.computeIfAbsent(attack.path, path -> new TreeMap<>()).merge(state, 1L, Long::sum);
         scope.trace()
-                .accept(() -> "to=" + receiver + " changes " + attack.path + ": "
+                .accept(() -> to(receiver) + " changes " + attack.path + ": "
                         + attack.change.name().toLowerCase(Locale.ROOT));
         return others;
     }

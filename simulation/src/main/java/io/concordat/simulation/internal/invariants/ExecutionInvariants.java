@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.protocol.ClusterTime;
+import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.Invariants.ClientKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ public final class ExecutionInvariants {
     private final Checks checks;
     private final LongSupplier now;
     private final ClientKeys clients;
+    private final Workload.Model model;
     private final TreeMap<Integer, Long> applied = new TreeMap<>();
     private final TreeMap<Integer, Long> clusterTimes = new TreeMap<>();
     // These tables are only looked up, or searched for maxima: the order of a hash table cannot influence a run.
@@ -38,7 +40,8 @@ public final class ExecutionInvariants {
 
     private record Executed(Bytes command, long clusterNanos, Bytes result, int node) {}
 
-    public ExecutionInvariants(Checks checks, LongSupplier now, ClientKeys clients) {
+    public ExecutionInvariants(Checks checks, LongSupplier now, ClientKeys clients, Workload.Model model) {
+        this.model = model;
         this.checks = checks;
         this.now = now;
         this.clients = clients;
@@ -223,7 +226,16 @@ public final class ExecutionInvariants {
                         && known.command.equals(command)
                         && known.result.equals(result),
                 "equal-execution",
-                () -> "command " + place + ": " + known + ", but " + executed);
+                () -> "command " + place.position() + " of entry " + place.index() + ": " + describe(known) + ", but "
+                        + (known != null && known.node == node ? "after a restart " : "") + describe(executed)
+                        + ". Is the state machine deterministic, and is all its state in KeyedState?");
+    }
+
+    private String describe(@Nullable Executed one) {
+        return one == null
+                ? "no node executed it before"
+                : "node " + one.node + " executed " + model.describe(one.command, one.result) + " at cluster time "
+                        + one.clusterNanos;
     }
 
     /** The result of the command at a place; null when no replica has executed it. */

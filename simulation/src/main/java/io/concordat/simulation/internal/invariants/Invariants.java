@@ -19,7 +19,7 @@ public final class Invariants {
     public Invariants(int nodes, LongSupplier now, PromiseRules promises, Workload.Model model, ClientKeys clientKeys) {
         checks = new Checks(now);
         replication = new ReplicationInvariants(checks, nodes, promises);
-        execution = new ExecutionInvariants(checks, now, clientKeys);
+        execution = new ExecutionInvariants(checks, now, clientKeys, model);
         clients = new ClientInvariants(checks, model);
         locks = new LockHolders(checks);
     }

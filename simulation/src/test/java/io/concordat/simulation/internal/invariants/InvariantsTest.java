@@ -37,7 +37,7 @@ class InvariantsTest {
     private final ReplicationInvariants replication = new ReplicationInvariants(
             checks, 3, (sender, message, image) -> image.hardState().term() < message.term() ? "not stored" : null);
     private final ExecutionInvariants execution = new ExecutionInvariants(
-            checks, () -> now, new ClientKeys(Signatures.HASHES.verifier(), Set.of(CLIENT.publicKey())));
+            checks, () -> now, new ClientKeys(Signatures.HASHES.verifier(), Set.of(CLIENT.publicKey())), new Echo());
     private final ClientInvariants clients = new ClientInvariants(checks, new Echo());
 
     private void kept() {
