@@ -206,9 +206,17 @@ final class SimulationRun {
             }
             time.runUntil(last);
             long until = time.now() + REMNANTS_BOUND;
-            while (!connected() && time.now() < until && !cluster.invariants.checks.broken()) {
+            long decided = nodes.stream().mapToLong(this::executed).max().orElse(0);
+            while (!(connected() && nodes.stream().allMatch(n -> executed(n) >= decided))
+                    && time.now() < until
+                    && !cluster.invariants.checks.broken()) {
                 time.runUntil(time.now() + 50 * MILLI);
             }
+        }
+
+        /** A replica that still fetches what was decided during the faults can neither lead nor vote. */
+        private long executed(SimulatedNode node) {
+            return cluster.invariants.execution.applied(node.number);
         }
 
         private boolean connected() {

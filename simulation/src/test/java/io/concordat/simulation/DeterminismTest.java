@@ -91,21 +91,32 @@ class DeterminismTest {
         Process other = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElseThrow(),
                         "-XX:TieredStopAtLevel=1",
+                        "-Dsun.reflect.inflationThreshold=1000000000",
                         "-cp",
                         System.getProperty("java.class.path"),
                         DeterminismTest.class.getName())
                 .redirectOutput(out.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        long here = simulation().run(4).traceHash();
+        long here = hashOfBoth();
 
         assertThat(other.waitFor()).isZero();
         assertThat(Files.readAllLines(out)).last().isEqualTo(Long.toHexString(here));
     }
 
-    /** The other JVM: prints what seed 4 comes to. */
+    /** The other JVM: prints the same hash. */
     public static void main(String[] args) {
-        System.out.println(Long.toHexString(simulation().run(4).traceHash()));
+        System.out.println(Long.toHexString(hashOfBoth()));
+    }
+
+    /** The adversary reads messages by reflection, which boxes numbers differently in the other JVM. */
+    private static long hashOfBoth() {
+        Simulation attacked = Simulation.of(new PbftFactory())
+                .nodes(4)
+                .byzantine(1, "any-field")
+                .faults("none")
+                .time(Duration.ofSeconds(1));
+        return simulation().run(4).traceHash() ^ attacked.run(46).traceHash();
     }
 
     private static Simulation simulation() {

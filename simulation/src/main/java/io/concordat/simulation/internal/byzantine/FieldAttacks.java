@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -354,7 +355,9 @@ public final class FieldAttacks {
         } else {
             other = attack.change == Change.STUCK ? attack.first : changed(field, attack.change, draw, sealing);
         }
-        Object whole = other == field.value() ? null : field.change().apply(other);
+        // Not by identity: whether reflection returns cached numbers depends on how long the JVM has run.
+        Object whole =
+                Objects.equals(other, field.value()) ? null : field.change().apply(other);
         return whole == null || whole.equals(message) ? List.of() : List.of(whole);
     }
 
