@@ -5,7 +5,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/acceptance/planting.sh"
 SEEDS=$(scaled 2000 20)
-BUGS="F12 F24 F04 F15 F07 F14 F03 F05"
+BUGS="F12 F24 F04 F15 F07 F03 F14 F05"
 LEAST=6
 
 # attack BUG OPTIONS...: "none" plants nothing
