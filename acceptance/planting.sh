@@ -85,7 +85,7 @@ namesake_jobs() {
     [ -f "$STATE/$bug" ] || [ -f "$STATE/$bug.named" ] || [ -f "$SCRATCH/plant/$bug/failure" ] && continue
     for module in $(namesakes "$bug" | cut -d' ' -f1 | sort -u); do
       classes=$(namesakes "$bug" | sed -n "s/^$module //p" | paste -sd' ')
-      echo "$bug $SCRATCH/plant/$bug/classes/:$SCRATCH/$module/target/test-classes/:$(base_classes | sed 's|:|/:|g') $classes"
+      echo "$bug $SCRATCH/plant/$bug/classes/:$SCRATCH/$module/target/test-classes/:$SCRATCH/engine/target/test-classes/:$(base_classes | sed 's|:|/:|g') $classes"
     done
   done
 }
