@@ -124,14 +124,14 @@ final class PlantBugs {
     }
 
     private static String apply(Change change, String text) throws DoesNotApply {
-        Matcher place = Pattern.compile(anySpacing(change.find())).matcher(text);
+        Matcher match = Pattern.compile(anySpacing(change.find())).matcher(text);
         String shown = change.find().strip().replaceAll("\\s+", " ");
-        if (!place.find()) {
+        if (!match.find()) {
             throw new DoesNotApply("does not apply: " + change.path() + " no longer says: " + shown);
         }
-        int start = place.start();
-        int end = place.end();
-        if (place.find()) {
+        int start = match.start();
+        int end = match.end();
+        if (match.find()) {
             throw new DoesNotApply("does not apply: " + change.path() + " says more than once: " + shown);
         }
         return text.substring(0, start) + change.replacement().stripTrailing() + text.substring(end);

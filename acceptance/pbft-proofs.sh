@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # `verify` by the members' keys alone: a stopped node after 100,000 commands is ok within 10 s; one byte changed in 100
-# random places is found each time; a receipt holds, and with any of its fields changed it does not.
+# random positions is found each time; a receipt holds, and with any of its fields changed it does not.
 . "$(dirname "$0")/lib.sh"
 PROTOCOL=pbft
 COMMANDS=$(scaled 100000 1000)
-PLACES=$(scaled 100 10)
+POSITIONS=$(scaled 100 10)
 DIR="$WORK/c"
 NODE="$WORK/copy"
 new_cluster c --nodes 4 || exit 1
@@ -30,7 +30,7 @@ byte_at() { od -An -tu1 -j "$2" -N 1 "$1" | tr -d ' '; }
 set_byte() { printf "\\$(printf %03o "$3")" | dd of="$1" bs=1 seek="$2" conv=notrunc status=none; }
 sizes() { (cd "$NODE/data" && find . -type f ! -name LOCK ! -name 'LOG*' -size +0c -printf '%s %P\n' | sort -k 2); }
 # A random file and offset: by byte for odd I, by file for even I, so that small files are hit too.
-place() {
+position() {
   sizes | awk -v i="$1" -v r1="$RANDOM" -v r2="$RANDOM" -v r3="$RANDOM" '
     { s[NR] = $1; n[NR] = $2; t += $1 }
     END { u = (r1 * 32768 + r2) / 1073741824; v = (r3 * 32768 + r1) / 1073741824
@@ -38,8 +38,8 @@ place() {
       else { k = 1 + int(u * NR); print n[k], int(v * s[k]) } }'
 }
 FOUND=0
-for i in $(seq 1 "$PLACES"); do
-  read -r file offset < <(place "$i")
+for i in $(seq 1 "$POSITIONS"); do
+  read -r file offset < <(position "$i")
   path="$NODE/data/$file"
   old=$(byte_at "$path" "$offset")
   set_byte "$path" "$offset" $(( (old + 1 + RANDOM % 255) % 256 ))
@@ -49,7 +49,7 @@ for i in $(seq 1 "$PLACES"); do
   say "$i: $file at $offset: exit $exit, $(echo "$out" | json record)"
   [ $exit = 7 ] && FOUND=$((FOUND + 1)) || FAILURES+=("$file at $offset: exit $exit $out")
 done
-expect "all $PLACES places found" test "$FOUND" = "$PLACES"
+expect "all $POSITIONS positions found" test "$FOUND" = "$POSITIONS"
 expect "the mended copy is ok again" "$CONCORDAT" verify "$NODE"
 
 KEYS="$DIR/cluster.toml"
@@ -75,4 +75,4 @@ done < <(grep -obE '"[A-Za-z]+":("[^"]*"|[0-9]+)|"[0-9a-f]{64}"' "$WORK/receipt"
 sed 's/"refused":false/"refused":true/' "$WORK/receipt" > "$WORK/changed"
 refused refused "$WORK/changed"
 expect "each of $FIELDS fields changed makes it worthless" test "$REFUSED" = "$FIELDS" -a "$FIELDS" -ge 20
-finish "{\"commands\":$DONE,\"verifyMillis\":$TOOK,\"places\":$PLACES,\"found\":$FOUND,\"receiptFields\":$FIELDS,\"receiptRefused\":$REFUSED}"
+finish "{\"commands\":$DONE,\"verifyMillis\":$TOOK,\"places\":$POSITIONS,\"found\":$FOUND,\"receiptFields\":$FIELDS,\"receiptRefused\":$REFUSED}"

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# `verify` on a copy of a data directory: intact ok; then one byte changed in each of 100 random places of its data
-# files: exit 7 each time, naming file, offset and record. Half of the places are drawn by byte, half by file, so that
+# `verify` on a copy of a data directory: intact ok; then one byte changed in each of 100 random positions of its data
+# files: exit 7 each time, naming file, offset and record. Half of the positions are drawn by byte, half by file, so that
 # the small files are hit too. A crashed directory (no seal) is tried as well: what is not found there must be among
 # what verify says it does not cover.
 . "$(dirname "$0")/lib.sh"
-PLACES=$(scaled 100 10)
+POSITIONS=$(scaled 100 10)
 DIR="$WORK/c"
 new_cluster c --nodes 3 || exit 1
 "$CONCORDAT" bench --cluster "$DIR" --service counter --outstanding 64 --payload 256 --warmup 1s --duration 3s -o json \
@@ -24,8 +24,8 @@ expect "the copy of a stopped node is ok" ok "$WORK/sealed"
 expect "the copy of a killed node is ok" ok "$WORK/crashed"
 sizes() { data_files "$1" | while read -r f; do echo "$(stat -c %s "$1/data/$f") $f"; done; }
 
-# place HOME I: a random file and offset; byte by byte for odd I, file by file for even I
-place() {
+# position HOME I: a random file and offset; byte by byte for odd I, file by file for even I
+position() {
   sizes "$1" | awk -v i="$2" -v r1="$RANDOM" -v r2="$RANDOM" -v r3="$RANDOM" '
     { s[NR] = $1; n[NR] = $2; t += $1 }
     END { u = (r1 * 32768 + r2) / 1073741824; v = (r3 * 32768 + r1) / 1073741824
@@ -36,8 +36,8 @@ byte_at() { od -An -tu1 -j "$2" -N 1 "$1" | tr -d ' '; }
 set_byte() { printf "\\$(printf %03o "$3")" | dd of="$1" bs=1 seek="$2" conv=notrunc status=none; }
 
 FOUND=0
-for i in $(seq 1 "$PLACES"); do
-  read -r file offset < <(place "$WORK/sealed" "$i")
+for i in $(seq 1 "$POSITIONS"); do
+  read -r file offset < <(position "$WORK/sealed" "$i")
   path="$WORK/sealed/data/$file"
   old=$(byte_at "$path" "$offset")
   new=$(( (old + 1 + RANDOM % 255) % 256 ))
@@ -50,12 +50,12 @@ for i in $(seq 1 "$PLACES"); do
   [ $exit = 7 ] && [ "$named" = "$file" ] && [ -n "$record" ] && [ -n "$at" ] && [ "$at" -le "$offset" ] \
     && FOUND=$((FOUND + 1)) || FAILURES+=("$file at $offset: exit $exit $out")
 done
-expect "all $PLACES places found and named" test "$FOUND" = "$PLACES"
+expect "all $POSITIONS positions found and named" test "$FOUND" = "$POSITIONS"
 expect "the mended copy is ok again" ok "$WORK/sealed"
 
 CRASHED=$(scaled 40 6) SEEN=0 SAID=0
 for i in $(seq 1 "$CRASHED"); do
-  read -r file offset < <(place "$WORK/crashed" "$i")
+  read -r file offset < <(position "$WORK/crashed" "$i")
   path="$WORK/crashed/data/$file"
   old=$(byte_at "$path" "$offset")
   set_byte "$path" "$offset" $(( (old + 1 + RANDOM % 255) % 256 ))
@@ -71,4 +71,4 @@ for i in $(seq 1 "$CRASHED"); do
     esac
   fi
 done
-finish "{\"places\":$PLACES,\"found\":$FOUND,\"crashedPlaces\":$CRASHED,\"crashedFound\":$SEEN,\"crashedSaidUncovered\":$SAID}"
+finish "{\"places\":$POSITIONS,\"found\":$FOUND,\"crashedPlaces\":$CRASHED,\"crashedFound\":$SEEN,\"crashedSaidUncovered\":$SAID}"

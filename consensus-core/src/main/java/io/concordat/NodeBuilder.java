@@ -119,12 +119,12 @@ public final class NodeBuilder {
         }
         if (all.size() > 1) {
             throw new IllegalStateException("the class path has concordat-node more than once: "
-                    + all.stream().map(NodeBuilder::place).sorted().collect(Collectors.joining(" and ")));
+                    + all.stream().map(NodeBuilder::location).sorted().collect(Collectors.joining(" and ")));
         }
         return all.get(0);
     }
 
-    private static String place(Object provider) {
+    private static String location(Object provider) {
         String name = provider.getClass().getName();
         CodeSource source = provider.getClass().getProtectionDomain().getCodeSource();
         return source == null ? name : name + " in " + source.getLocation();

@@ -10,8 +10,8 @@
  * }</pre>
  *
  * <p>To follow a command through the code: {@code client} numbers it and finds the leader, {@code net} carries it,
- * {@code engine} admits it to a batch and runs the protocol, {@code raft} or {@code pbft} decides its place in the log,
- * {@code storage} makes it durable, and {@code engine} executes it exactly once.
+ * {@code engine} admits it to a batch and runs the protocol, {@code raft} or {@code pbft} decides its position in the
+ * log, {@code storage} makes it durable, and {@code engine} executes it exactly once.
  */
 @NullMarked
 package io.concordat;

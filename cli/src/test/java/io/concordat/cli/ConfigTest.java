@@ -57,7 +57,7 @@ class ConfigTest {
     }
 
     @Test
-    void F39_aKeyWithAPlaceOfItsOwnIsRefusedUnderSettings() throws Exception {
+    void F39_aKeyWithItsOwnSectionIsRefusedUnderSettings() throws Exception {
         Path dir = home.resolve("c");
         Ran.concordat("init", dir.toString(), "--nodes", "1").exits(0);
         Files.writeString(dir.resolve("cluster.toml"), "services = \"lock\"\n", StandardOpenOption.APPEND);

@@ -257,7 +257,7 @@ public final class ClientSession {
                 goBack = true;
                 ErrorCode code = results.failure().error();
                 // Under PBFT every member accepts bundles, so one bundle may be in the log twice. An answer from the
-                // second place says nothing about the first.
+                // second node says nothing about the first.
                 boolean once = from.node() != QuorumConnection.ALL_MEMBERS;
                 if (results.failure().nothingHappened()
                         || (once && results.failure().isFinal())) {

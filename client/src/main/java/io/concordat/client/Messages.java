@@ -37,7 +37,7 @@ final class Messages {
         return frame(Frame.Kind.ADMIN, group, header.setOperation(operation).setNode(node), Bytes.EMPTY);
     }
 
-    /** A query that takes a place in the log (PBFT). The session id ends with the request's id; the rest is random. */
+    /** A query that is ordered in the log (PBFT). The session id ends with the request's id; the rest is random. */
     static Frame ordered(ClusterClient client, long id, Bytes query, int timeoutMillis) {
         Bundle bundle = Bundle.query(named(client, id), query, client::sign);
         return bundle(client.setup.group(), bundle, timeoutMillis);

@@ -159,7 +159,7 @@ public final class Proofs {
 
         private synchronized @Nullable Receipt joined(Receipt part) {
             Statement statement =
-                    new Statement(part.bundle().digest().bytes(), part.place().index(), part.outcome());
+                    new Statement(part.bundle().digest().bytes(), part.batch().index(), part.outcome());
             List<Receipt> same = alike.computeIfAbsent(statement, s -> new ArrayList<>());
             int node = part.replies().get(0).node();
             if (same.stream().noneMatch(p -> p.replies().get(0).node() == node)) {

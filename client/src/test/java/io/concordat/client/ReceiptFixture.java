@@ -95,7 +95,7 @@ public final class ReceiptFixture {
                 CONTEXT,
                 bundle,
                 number,
-                Receipt.Place.of(batch),
+                Receipt.BatchSummary.of(batch),
                 batch.digest(CONTEXT).bytes(),
                 outcome,
                 List.of());

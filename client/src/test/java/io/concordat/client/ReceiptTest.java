@@ -34,7 +34,7 @@ class ReceiptTest {
         Receipt receipt = good();
         assertThat(CHECK.flaw(receipt)).isNull();
         assertThat(receipt.command()).isEqualTo(Bytes.utf8("second"));
-        assertThat(receipt.place().digest(CONTEXT).bytes()).isEqualTo(receipt.certificate());
+        assertThat(receipt.batch().digest(CONTEXT).bytes()).isEqualTo(receipt.certificate());
         assertThat(CHECK.flaw(Receipt.decode(receipt.encode(), Limits.DEFAULTS)))
                 .isNull();
     }
@@ -90,9 +90,9 @@ class ReceiptTest {
                 CLIENT::sign);
         Receipt like = good();
         assertThat(CHECK.flaw(
-                        new Receipt(CONTEXT, question, 7, like.place(), like.certificate(), DONE, like.replies())))
+                        new Receipt(CONTEXT, question, 7, like.batch(), like.certificate(), DONE, like.replies())))
                 .contains("no commands");
-        Receipt moved = new Receipt(CONTEXT, like.bundle(), 10, like.place(), like.certificate(), DONE, like.replies());
+        Receipt moved = new Receipt(CONTEXT, like.bundle(), 10, like.batch(), like.certificate(), DONE, like.replies());
         assertThat(CHECK.flaw(moved)).startsWith("number:");
     }
 
@@ -100,7 +100,7 @@ class ReceiptTest {
     void aBatchWithoutTheBundleIsRejected() throws MalformedException {
         Receipt like = good();
         Bundle other = bundle(CLIENT, CONTEXT, "first", "something else", "third");
-        Receipt forged = new Receipt(CONTEXT, other, 8, like.place(), like.certificate(), DONE, like.replies());
+        Receipt forged = new Receipt(CONTEXT, other, 8, like.batch(), like.certificate(), DONE, like.replies());
         assertThat(CHECK.flaw(forged)).startsWith("batch:");
     }
 
@@ -125,8 +125,8 @@ class ReceiptTest {
     @Test
     void theBatchDigestNeedsOnlyTheBundlesDigests() {
         Batch batch = Batch.of(2, 3, 4, List.of(bundle(CLIENT, CONTEXT, "x"), bundle(CLIENT, CONTEXT, "y")));
-        assertThat(Receipt.Place.of(batch).digest(CONTEXT)).isEqualTo(batch.digest(CONTEXT));
+        assertThat(Receipt.BatchSummary.of(batch).digest(CONTEXT)).isEqualTo(batch.digest(CONTEXT));
         Batch empty = Batch.of(2, 3, 4, List.of());
-        assertThat(Receipt.Place.of(empty).digest(CONTEXT)).isEqualTo(empty.digest(CONTEXT));
+        assertThat(Receipt.BatchSummary.of(empty).digest(CONTEXT)).isEqualTo(empty.digest(CONTEXT));
     }
 }

@@ -52,7 +52,7 @@ public final class Bundle {
         /** Renews the session, if its number is higher than that of every earlier KEEP_ALIVE. */
         KEEP_ALIVE,
         /**
-         * A query that takes a place in the log. Correct replicas give equal answers to it, so clients can compare them
+         * A query that is ordered in the log. Correct replicas give equal answers to it, so clients can compare them
          * (PBFT). The session id is random and used once.
          */
         QUERY,

@@ -61,11 +61,11 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
     public static final class Retention {
         private static final int MAX = 1_024;
 
-        private final ArrayDeque<Place> snapshots = new ArrayDeque<>();
+        private final ArrayDeque<MarkedSnapshot> snapshots = new ArrayDeque<>();
         private final long maxBytes;
 
         /** {@code appended}: bytes that this incarnation had appended to the log when the snapshot was marked. */
-        private record Place(LogTail at, long appended) {}
+        private record MarkedSnapshot(LogTail at, long appended) {}
 
         /** @param maxBytes of log to keep at most for members that are behind */
         public Retention(long maxBytes) {
@@ -73,16 +73,16 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
         }
 
         /**
-         * A snapshot was marked at {@code place}; {@code appended}: bytes that this incarnation has appended so far.
+         * A snapshot was marked at {@code position}; {@code appended}: bytes that this incarnation has appended so far.
          */
-        public void marked(LogTail place, long appended) {
-            snapshots.addLast(new Place(place, appended));
+        public void marked(LogTail position, long appended) {
+            snapshots.addLast(new MarkedSnapshot(position, appended));
         }
 
         /** An installed snapshot has replaced log and state. */
-        public void restarted(LogTail place, long appended) {
+        public void restarted(LogTail position, long appended) {
             snapshots.clear();
-            marked(place, appended);
+            marked(position, appended);
         }
 
         /**
@@ -92,7 +92,7 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
         public LogTail choose(LogTail boundary, long needed, long appended) {
             LogTail chosen = boundary;
             while (snapshots.size() > 1) {
-                Place oldest = snapshots.getFirst();
+                MarkedSnapshot oldest = snapshots.getFirst();
                 boolean bearable = appended - oldest.appended() < maxBytes && snapshots.size() <= MAX;
                 if (oldest.at().index() > needed && bearable) {
                     break;

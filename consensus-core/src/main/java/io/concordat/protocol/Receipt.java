@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Proof of a client's command and its result, for everyone who has the members' keys. The certificate of the batch
- * proves the command's place in the log. The signatures of f+1 members prove the result. The receipt shows only digests
- * of other clients' bundles.
+ * proves the command's position in the log. The signatures of f+1 members prove the result. The receipt shows only
+ * digests of other clients' bundles.
  *
  * @param bundle as signed by its client
  * @param number of the command, within the session
- * @param place of the bundle in the log
+ * @param batch of the bundle in the log
  * @param certificate in the protocol's encoding
  * @param outcome the state machine's answer
  * @param replies the signatures under the outcome
@@ -31,7 +31,7 @@ public record Receipt(
         GroupContext context,
         Bundle bundle,
         long number,
-        Place place,
+        BatchSummary batch,
         Bytes certificate,
         Outcome outcome,
         List<SignedReply> replies) {
@@ -45,10 +45,10 @@ public record Receipt(
     /**
      * The batch without the other bundles. After a retry this may be a later batch than that of the first execution.
      */
-    public record Place(long index, long proposedNanos, long wallMillis, List<Hash> bundles) {
-        public static Place of(Batch batch) {
+    public record BatchSummary(long index, long proposedNanos, long wallMillis, List<Hash> bundles) {
+        public static BatchSummary of(Batch batch) {
             List<Hash> digests = batch.bundles().stream().map(Bundle::digest).toList();
-            return new Place(batch.index(), batch.proposedNanos(), batch.wallMillis(), digests);
+            return new BatchSummary(batch.index(), batch.proposedNanos(), batch.wallMillis(), digests);
         }
 
         public Hash digest(GroupContext context) {
@@ -74,13 +74,13 @@ public record Receipt(
         return bundle.commands().get((int) (number - bundle.firstNumber()));
     }
 
-    /** What a member signs: group, session, number, command, place, outcome, and its own number. */
+    /** What a member signs: group, session, number, command, index, outcome, and its own number. */
     public Bytes signedBytes(int node) throws MalformedException {
         ByteWriter out = new ByteWriter(192).raw(DOMAIN).raw(context.prefix());
         return out.raw(bundle.session())
                 .u64(number)
                 .raw(Hash.of(command()).bytes())
-                .u64(place.index())
+                .u64(batch.index())
                 .u8(outcome.refused() ? 1 : 0)
                 .raw(Hash.of(outcome.bytes()).bytes())
                 .u32(node)
@@ -88,15 +88,15 @@ public record Receipt(
     }
 
     public Receipt with(List<SignedReply> others) {
-        return new Receipt(context, bundle, number, place, certificate, outcome, others);
+        return new Receipt(context, bundle, number, batch, certificate, outcome, others);
     }
 
     public Bytes encode() {
         ByteWriter out = new ByteWriter(1_024 + bundle.encoded().length());
         out.u8(VERSION).raw(context.cluster()).u32(context.group()).u64(context.epoch());
         out.sized(bundle.encoded()).u64(number);
-        out.u64(place.index()).u64(place.proposedNanos()).u64(place.wallMillis());
-        out.list(place.bundles(), (digest, to) -> to.raw(digest.bytes()));
+        out.u64(batch.index()).u64(batch.proposedNanos()).u64(batch.wallMillis());
+        out.list(batch.bundles(), (digest, to) -> to.raw(digest.bytes()));
         out.sized(certificate).flag(outcome.refused()).sized(outcome.bytes());
         return out.list(replies, (reply, to) -> to.u32(reply.node()).raw(reply.signature()))
                 .toBytes();
@@ -116,7 +116,7 @@ public record Receipt(
         long proposed = in.u64();
         long wall = in.u64();
         List<Hash> digests = in.list(Hash.LENGTH, each -> new Hash(each.raw(Hash.LENGTH)));
-        Place place = new Place(index, proposed, wall, digests);
+        BatchSummary batch = new BatchSummary(index, proposed, wall, digests);
         Bytes certificate = in.sized(MAX_CERTIFICATE);
         Outcome outcome = new Outcome(in.flag(), in.sized(in.remaining()));
         List<SignedReply> replies = in.list(68, each -> new SignedReply(each.u32(), each.raw(64)));
@@ -124,7 +124,7 @@ public record Receipt(
         if (replies.size() > MAX_REPLIES) {
             throw new MalformedException(replies.size() + " replies");
         }
-        return new Receipt(context, bundle, number, place, certificate, outcome, replies);
+        return new Receipt(context, bundle, number, batch, certificate, outcome, replies);
     }
 
     /**
@@ -140,7 +140,7 @@ public record Receipt(
             try {
                 String flaw = ofContext(receipt.context());
                 flaw = flaw == null ? ofBundle(receipt) : flaw;
-                flaw = flaw == null ? ofPlace(receipt) : flaw;
+                flaw = flaw == null ? ofBatch(receipt) : flaw;
                 return flaw == null ? ofReplies(receipt) : flaw;
             } catch (MalformedException e) {
                 return "bundle: " + e.getMessage();
@@ -188,12 +188,12 @@ public record Receipt(
             return null;
         }
 
-        private @Nullable String ofPlace(Receipt receipt) {
-            if (!receipt.place().bundles().contains(receipt.bundle().digest())) {
+        private @Nullable String ofBatch(Receipt receipt) {
+            if (!receipt.batch().bundles().contains(receipt.bundle().digest())) {
                 return "batch: it does not hold this bundle";
             }
-            Hash digest = receipt.place().digest(receipt.context());
-            String flaw = rules.flaw(proofContext, receipt.place().index(), digest, receipt.certificate());
+            Hash digest = receipt.batch().digest(receipt.context());
+            String flaw = rules.flaw(proofContext, receipt.batch().index(), digest, receipt.certificate());
             return flaw == null ? null : "certificate: " + flaw;
         }
 

@@ -49,7 +49,7 @@ public record SnapshotMark(SnapshotId id, Membership membership, long clusterNan
         }
 
         /** The position after which a log continues from this snapshot. */
-        public LogTail place() {
+        public LogTail position() {
             return new LogTail(term, index, hash);
         }
 

@@ -104,7 +104,7 @@ public final class Ed25519Key {
         return BEGIN + "\n" + Base64.getEncoder().encodeToString(der) + "\n" + END + "\n";
     }
 
-    /** The key in PEM PKCS#8 text; {@code where} names its place in errors. */
+    /** The key in PEM PKCS#8 text; {@code where} names its source in errors. */
     public static Ed25519Key parsePem(String text, String where) throws IOException {
         String inner = text.strip();
         if (inner.length() <= BEGIN.length() + END.length() || !inner.startsWith(BEGIN) || !inner.endsWith(END)) {

@@ -64,12 +64,12 @@ public record ClusterInit(
                 .toList();
         byte[] id = new byte[16];
         random.nextBytes(id);
-        TreeMap<String, String> agreed = placed(ConfigKey.Place.CLUSTER);
+        TreeMap<String, String> agreed = settingsOf(ConfigKey.Scope.CLUSTER);
         List<String> services =
                 List.of(agreed.getOrDefault("services", "counter,lock,limiter").split("\\s*,\\s*"));
         List<GroupEntry> groups = groups(services, agreed.getOrDefault("groups", ""));
         agreed.keySet().removeAll(List.of("services", "protocol", "groups"));
-        long heap = new NodeFile(1, Settings.of(placed(ConfigKey.Place.NODE))).heapBytes();
+        long heap = new NodeFile(1, Settings.of(settingsOf(ConfigKey.Scope.NODE))).heapBytes();
         agreed.putAll(HeapBudget.fitting(agreed, groups.size(), heap));
         HeapBudget.check(Settings.of(agreed), groups.size(), heap);
         ClusterFile cluster = new ClusterFile(
@@ -110,7 +110,7 @@ public record ClusterInit(
             Path home = directory.resolve("node-" + node);
             DurableFiles.createDirectories(home);
             Files.writeString(home.resolve(ClusterFile.NAME), facts);
-            NodeFile own = new NodeFile(node, Settings.of(placed(ConfigKey.Place.NODE)));
+            NodeFile own = new NodeFile(node, Settings.of(settingsOf(ConfigKey.Scope.NODE)));
             Files.writeString(home.resolve(NodeFile.NAME), own.write());
             keys.get(node - 1).write(home.resolve(NodeFile.KEY_FILE));
             SecretFile.create(
@@ -156,17 +156,17 @@ public record ClusterInit(
                     "base port " + basePort + " leaves no room", "a port from 1 to " + (65_535 - 10 * nodes));
         }
         settings.forEach((key, value) -> ConfigKeys.named(key).check(value));
-        Protocols.checkSettings(protocol, Settings.of(placed(ConfigKey.Place.CLUSTER)));
+        Protocols.checkSettings(protocol, Settings.of(settingsOf(ConfigKey.Scope.CLUSTER)));
     }
 
-    private TreeMap<String, String> placed(ConfigKey.Place place) {
+    private TreeMap<String, String> settingsOf(ConfigKey.Scope scope) {
         TreeMap<String, String> found = new TreeMap<>();
         settings.forEach((key, value) -> {
-            if (ConfigKeys.named(key).place() == place) {
+            if (ConfigKeys.named(key).scope() == scope) {
                 found.put(key, value);
             }
         });
-        if (insecure && place == ConfigKey.Place.CLUSTER) {
+        if (insecure && scope == ConfigKey.Scope.CLUSTER) {
             found.put("tls", "false");
             if (!Protocols.named(protocol).replies().everyMember()) {
                 // Clients of PBFT do not trust a single member. They need signatures.

@@ -113,7 +113,7 @@ final class Agreement {
         return proposed.getOrDefault(bundle.digest(), 0L) > execution.executed();
     }
 
-    /** Whether an empty slot may be proposed: several at once, and one place stays free for clients. */
+    /** Whether an empty slot may be proposed: several at once, and one slot stays free for clients. */
     boolean fillable() {
         return proposable() && next - execution.executed() < core.config.open();
     }

@@ -294,7 +294,7 @@ public final class Certificates {
             return flaw;
         }
         if (id.index() != certificate.index() || id.term() != 0 || !id.hash().equals(certificate.chain())) {
-            return "it is at " + id.place() + ", and the signatures are for " + certificate.index() + " "
+            return "it is at " + id.position() + ", and the signatures are for " + certificate.index() + " "
                     + certificate.chain();
         }
         if (!id.root().equals(certificate.root())) {

@@ -216,12 +216,12 @@ final class PbftCore {
         private final Signer signer;
         private final GroupContext context;
         private final int self;
-        private final Map<Place, Statement> signed = new LinkedHashMap<>();
+        private final Map<StatementKey, Statement> signed = new LinkedHashMap<>();
         private long leftViewsBelow;
         private long closedUpTo;
 
         /** One statement may be signed for each. */
-        private record Place(long index, long view, int phase) {}
+        private record StatementKey(long index, long view, int phase) {}
 
         SigningGuard(Signer signer, GroupContext context, int self) {
             this.signer = signer;
@@ -230,8 +230,8 @@ final class PbftCore {
         }
 
         Statement sign(Phase phase, long view, long index, Hash digest) {
-            Place place = place(phase, view, index);
-            Statement before = signed.get(place);
+            StatementKey statementKey = statementKey(phase, view, index);
+            Statement before = signed.get(statementKey);
             if (before != null) {
                 Invariant.check(
                         before.digest().equals(digest) && before.index() == index, "a contradiction to " + before);
@@ -250,7 +250,7 @@ final class PbftCore {
 
         /** {@code statement} is signed, now or by an earlier incarnation. */
         void signed(Statement statement) {
-            signed.put(place(statement.phase(), statement.view(), statement.index()), statement);
+            signed.put(statementKey(statement.phase(), statement.view(), statement.index()), statement);
             if (statement.phase() == Phase.VIEW_CHANGE || statement.phase() == Phase.NEW_VIEW) {
                 leftViewsBelow = Math.max(leftViewsBelow, statement.view());
             }
@@ -273,9 +273,9 @@ final class PbftCore {
         }
 
         /** A replica signs one VIEW-CHANGE for a view, whatever checkpoint it names. */
-        private static Place place(Phase phase, long view, long index) {
+        private static StatementKey statementKey(Phase phase, long view, long index) {
             boolean ofView = phase == Phase.VIEW_CHANGE || phase == Phase.NEW_VIEW;
-            return new Place(ofView ? 0 : index, view, phase.code());
+            return new StatementKey(ofView ? 0 : index, view, phase.code());
         }
     }
 }

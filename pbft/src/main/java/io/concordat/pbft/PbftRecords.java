@@ -32,9 +32,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records in which a replica stores what it has signed, accepted and proved. Each slot has four places and the view
- * has a few. A record holds the signed bytes, so that a replica sends the same bytes again after a restart. {@link
- * PbftPromises} lists which record must be durable before which message is sent.
+ * The records in which a replica stores what it has signed, accepted and proved. Each slot has four record indexes and
+ * the view has a few. A record holds the signed bytes, so that a replica sends the same bytes again after a restart.
+ * {@link PbftPromises} lists which record must be durable before which message is sent.
  */
 final class PbftRecords {
     static final int VIEW_CHANGE = 0;
@@ -42,13 +42,13 @@ final class PbftRecords {
     static final int STABLE = 2;
     static final int MARKED = 3;
 
-    /** Places of a slot. Agreement begins at slot 2, so the first places are free for the view. */
+    /** Record indexes of a slot. Agreement begins at slot 2, so the first ones are free for the view. */
     private static final int ACCEPTED = 0;
 
     private static final int PREPARED = 1;
     private static final int CHECKPOINT = 2;
     private static final int OTHER_BODY = 3;
-    private static final int PLACES = 4;
+    private static final int RECORDS_PER_SLOT = 4;
 
     private PbftRecords() {}
 
@@ -57,22 +57,22 @@ final class PbftRecords {
      */
     static RecordOp.Put accepted(Statement proposal, @Nullable Statement prepare) {
         ByteWriter out = proposal.encode(new ByteWriter(2 * Statement.LENGTH + 8));
-        return put(acceptedPlace(proposal.index()), proposal, out.optional(prepare, Statement::encode));
+        return put(acceptedRecordIndex(proposal.index()), proposal, out.optional(prepare, Statement::encode));
     }
 
     /** A batch that others may still request, while the slot's body is another one. */
     static RecordOp.Put otherBody(Statement proposal, Batch batch) {
         ByteWriter out = new ByteWriter(batch.size() + 4).sized(batch.encoded());
-        return put(proposal.index() * PLACES + OTHER_BODY, proposal, out);
+        return put(proposal.index() * RECORDS_PER_SLOT + OTHER_BODY, proposal, out);
     }
 
     static RecordOp.Put prepared(PreparedCertificate certificate, Statement commit) {
         ByteWriter out = commit.encode(certificate.encode(new ByteWriter(1_024)));
-        return put(preparedPlace(certificate.index()), commit, out);
+        return put(preparedRecordIndex(certificate.index()), commit, out);
     }
 
     static RecordOp.Put checkpoint(Checkpoint own) {
-        return put(own.index() * PLACES + CHECKPOINT, own.statement(), new ByteWriter(256).sized(own.body()));
+        return put(own.index() * RECORDS_PER_SLOT + CHECKPOINT, own.statement(), new ByteWriter(256).sized(own.body()));
     }
 
     static RecordOp.Put viewChange(ViewChange own) {
@@ -83,9 +83,9 @@ final class PbftRecords {
         return put(NEW_VIEW, view);
     }
 
-    private static RecordOp.Put put(long place, PbftMessage.Signed message) {
+    private static RecordOp.Put put(long recordIndex, PbftMessage.Signed message) {
         ByteWriter out = message.statement().encode(new ByteWriter(2_048));
-        return put(place, message.statement(), out.sized(message.payload().get(0)));
+        return put(recordIndex, message.statement(), out.sized(message.payload().get(0)));
     }
 
     static RecordOp.Put stable(CheckpointCertificate certificate) {
@@ -97,13 +97,13 @@ final class PbftRecords {
         return put(MARKED, certificate);
     }
 
-    private static RecordOp.Put put(long place, CheckpointCertificate certificate) {
+    private static RecordOp.Put put(long recordIndex, CheckpointCertificate certificate) {
         Bytes payload = certificate.encode(new ByteWriter(512)).toBytes();
-        return new RecordOp.Put(key(place), 0, certificate.digest(), payload);
+        return new RecordOp.Put(key(recordIndex), 0, certificate.digest(), payload);
     }
 
-    private static RecordOp.Put put(long place, Statement statement, ByteWriter payload) {
-        return new RecordOp.Put(key(place), statement.view(), statement.digest(), payload.toBytes());
+    private static RecordOp.Put put(long recordIndex, Statement statement, ByteWriter payload) {
+        return new RecordOp.Put(key(recordIndex), statement.view(), statement.digest(), payload.toBytes());
     }
 
     static RecordOp.Put decided(CommitCertificate certificate) {
@@ -114,14 +114,14 @@ final class PbftRecords {
 
     /** Two contradicting statements. They prove that their signer is Byzantine and are never deleted. */
     static RecordOp.Put evidence(Statement one, Statement other) {
-        RecordKey key = new RecordKey(RecordKind.EVIDENCE, evidencePlace(one));
+        RecordKey key = new RecordKey(RecordKind.EVIDENCE, evidenceRecordIndex(one));
         Bytes payload =
                 other.encode(one.encode(new ByteWriter(2 * Statement.LENGTH))).toBytes();
         return new RecordOp.Put(key, one.view(), one.digest(), payload);
     }
 
     /** One record for each signer, phase, view and slot: 63 bits of their hash. */
-    private static long evidencePlace(Statement one) {
+    private static long evidenceRecordIndex(Statement one) {
         Bytes name = new ByteWriter(24)
                 .u32(one.signer())
                 .u8(one.phase().code())
@@ -133,19 +133,19 @@ final class PbftRecords {
 
     /** Deletes the records of the slots from {@code from} up to {@code stable}. */
     static RecordOp.Delete deleteSlots(long from, long stable) {
-        return new RecordOp.Delete(RecordKind.OWN_MESSAGE, acceptedPlace(from), acceptedPlace(stable + 1));
+        return new RecordOp.Delete(RecordKind.OWN_MESSAGE, acceptedRecordIndex(from), acceptedRecordIndex(stable + 1));
     }
 
-    static long acceptedPlace(long index) {
-        return index * PLACES + ACCEPTED;
+    static long acceptedRecordIndex(long index) {
+        return index * RECORDS_PER_SLOT + ACCEPTED;
     }
 
-    static long preparedPlace(long index) {
-        return index * PLACES + PREPARED;
+    static long preparedRecordIndex(long index) {
+        return index * RECORDS_PER_SLOT + PREPARED;
     }
 
-    static RecordKey key(long place) {
-        return new RecordKey(RecordKind.OWN_MESSAGE, place);
+    static RecordKey key(long recordIndex) {
+        return new RecordKey(RecordKind.OWN_MESSAGE, recordIndex);
     }
 
     /** Receives the content of one record. */
@@ -181,14 +181,14 @@ final class PbftRecords {
             return;
         }
         ByteReader in = new ByteReader(record.payload());
-        long place = record.key().index();
-        if (place >= PLACES) {
-            readSlot((int) (place % PLACES), in, limits, to);
-        } else if (place == VIEW_CHANGE) {
+        long recordIndex = record.key().index();
+        if (recordIndex >= RECORDS_PER_SLOT) {
+            readSlot((int) (recordIndex % RECORDS_PER_SLOT), in, limits, to);
+        } else if (recordIndex == VIEW_CHANGE) {
             to.viewChange(ViewChange.decode(in));
-        } else if (place == NEW_VIEW) {
+        } else if (recordIndex == NEW_VIEW) {
             to.newView(NewView.decode(Statement.decode(in), in.sized(in.remaining())));
-        } else if (place == STABLE) {
+        } else if (recordIndex == STABLE) {
             to.stable(CheckpointCertificate.decode(in));
         } else {
             to.marked(CheckpointCertificate.decode(in));
@@ -196,9 +196,9 @@ final class PbftRecords {
         in.end();
     }
 
-    private static void readSlot(int place, ByteReader in, Limits limits, Reader to)
+    private static void readSlot(int offset, ByteReader in, Limits limits, Reader to)
             throws MalformedException, BadSignatureException {
-        switch (place) {
+        switch (offset) {
             case ACCEPTED -> to.accepted(Statement.decode(in), in.optional(Statement::decode));
             case PREPARED -> to.prepared(PreparedCertificate.decode(in), Statement.decode(in));
             case OTHER_BODY -> to.otherBody(Batch.decode(in.sized(in.remaining()), limits));
@@ -219,9 +219,10 @@ final class PbftRecords {
         return holds(start, VIEW_CHANGE) || holds(start, NEW_VIEW);
     }
 
-    private static boolean holds(ProtocolStart start, long place) {
+    private static boolean holds(ProtocolStart start, long recordIndex) {
         long view = start.hardState().term();
-        return view == 0 || start.ownMessages().stream().anyMatch(r -> r.key().index() == place && r.term() == view);
+        return view == 0
+                || start.ownMessages().stream().anyMatch(r -> r.key().index() == recordIndex && r.term() == view);
     }
 
     /** The stable checkpoint before the restart; 0 if its record is missing or unreadable. */
@@ -301,13 +302,13 @@ final class PbftRecords {
                 return true;
             }
             return switch (statement.phase()) {
-                case CHECKPOINT -> image.record(RecordKind.OWN_MESSAGE, index * PLACES + CHECKPOINT) != null;
+                case CHECKPOINT -> image.record(RecordKind.OWN_MESSAGE, index * RECORDS_PER_SLOT + CHECKPOINT) != null;
                 case PREPARE -> {
-                    Bytes accepted = image.record(RecordKind.OWN_MESSAGE, acceptedPlace(index));
+                    Bytes accepted = image.record(RecordKind.OWN_MESSAGE, acceptedRecordIndex(index));
                     yield accepted != null && supportsPrepare(new ByteReader(accepted), statement, image);
                 }
                 case COMMIT -> {
-                    Bytes prepared = image.record(RecordKind.OWN_MESSAGE, preparedPlace(index));
+                    Bytes prepared = image.record(RecordKind.OWN_MESSAGE, preparedRecordIndex(index));
                     yield prepared != null && supportsCommit(new ByteReader(prepared), statement);
                 }
                 default -> true;

@@ -138,18 +138,19 @@ final class SlotExecution {
      */
     void restart(SnapshotMark mark, long seq) {
         restartedBy = seq;
-        LogTail place = mark.id().place();
-        Invariant.check(place.index() > tail.index(), "a snapshot at %d in place of %d", place.index(), tail.index());
-        tail = place;
+        LogTail position = mark.id().position();
+        Invariant.check(
+                position.index() > tail.index(), "a snapshot at %d in place of %d", position.index(), tail.index());
+        tail = position;
         chains.clear();
         written.clear();
         ready.clear();
         replaying = false;
         replayToken += 2;
-        replayTo = place.index();
-        applying = place.index();
-        applied = place.index();
-        durable = place.index();
+        replayTo = position.index();
+        applying = position.index();
+        applied = position.index();
+        durable = position.index();
         core.time.agreed(mark.clusterNanos(), core.now());
     }
 

@@ -47,20 +47,20 @@ final class SlotWindow {
     /** The slot at {@code index}, which must be within the window. */
     Slot at(long index) {
         Invariant.check(inWindow(index), "slot %d is outside the window after %d", index, low);
-        Slot slot = ring[place(index)];
+        Slot slot = ring[ringIndex(index)];
         if (slot == null) {
             slot = new Slot(index);
-            ring[place(index)] = slot;
+            ring[ringIndex(index)] = slot;
         }
         return slot;
     }
 
     @Nullable
     Slot find(long index) {
-        return inWindow(index) ? ring[place(index)] : null;
+        return inWindow(index) ? ring[ringIndex(index)] : null;
     }
 
-    private int place(long index) {
+    private int ringIndex(long index) {
         return (int) (index % ring.length);
     }
 
@@ -84,7 +84,7 @@ final class SlotWindow {
     /** The checkpoint at {@code stable} is stable. */
     void raise(long stable) {
         for (long gone = low + 1; gone <= Math.min(stable, high()); gone++) {
-            ring[place(gone)] = null;
+            ring[ringIndex(gone)] = null;
         }
         low = Math.max(low, stable);
     }

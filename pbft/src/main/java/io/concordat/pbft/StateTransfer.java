@@ -218,7 +218,7 @@ final class StateTransfer {
             SnapshotMark found = start.snapshot();
             if (found != null) {
                 marked = found;
-                retention.marked(found.id().place(), 0);
+                retention.marked(found.id().position(), 0);
             }
         }
 
@@ -275,7 +275,7 @@ final class StateTransfer {
                         "the snapshot at " + mark.index() + " differs from what a quorum has signed: " + flaw));
                 return 0;
             }
-            retention.marked(mark.id().place(), appended);
+            retention.marked(mark.id().position(), appended);
             LogTail next = retention.choose(boundary, needed.getAsLong(), appended);
             write(next, mark, known);
             if (next.index() > boundary.index()) {
@@ -288,14 +288,14 @@ final class StateTransfer {
 
         /** Replaces the whole log by the snapshot of another replica. Returns the number of that write. */
         long restart(SnapshotMark mark, CheckpointCertificate certificate, long appended) {
-            LogTail place = mark.id().place();
-            long seq = write(place, mark, certificate);
-            delete(Long.MAX_VALUE, place.index() + 1);
+            LogTail position = mark.id().position();
+            long seq = write(position, mark, certificate);
+            delete(Long.MAX_VALUE, position.index() + 1);
             core.out.tailMoves();
-            retention.restarted(place, appended);
-            boundary = place;
+            retention.restarted(position, appended);
+            boundary = position;
             waiting = null;
-            core.out.add(new Effect.Compact(place.index()));
+            core.out.add(new Effect.Compact(position.index()));
             return seq;
         }
 

@@ -87,8 +87,8 @@ class CheckpointsTest {
         preparedAboveACheckpoint();
         assertThat(group.all).allSatisfy(m -> assertThat(m.records())
                 .extracting(r -> r.key().index())
-                .contains(PbftRecords.acceptedPlace(65), PbftRecords.preparedPlace(65))
-                .doesNotContain(PbftRecords.acceptedPlace(64), PbftRecords.preparedPlace(64)));
+                .contains(PbftRecords.acceptedRecordIndex(65), PbftRecords.preparedRecordIndex(65))
+                .doesNotContain(PbftRecords.acceptedRecordIndex(64), PbftRecords.preparedRecordIndex(64)));
     }
 
     /** Slot 65 is prepared everywhere and committed nowhere, when the checkpoint at 64 becomes stable. */

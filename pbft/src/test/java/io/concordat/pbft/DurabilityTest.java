@@ -133,7 +133,7 @@ class DurabilityTest {
         TestMember own = group.member(3);
         own.diskBlockedAt = w -> w.ops().stream()
                 .anyMatch(o -> o instanceof RecordOp.Put put
-                        && put.key().equals(PbftRecords.key(PbftRecords.preparedPlace(2))));
+                        && put.key().equals(PbftRecords.key(PbftRecords.preparedRecordIndex(2))));
         group.requests(1);
         assertThat(group.executed()).as("decided by all").containsOnly(2L);
         assertThat(own.applied).as("its own COMMIT is not durable yet").hasSize(1);

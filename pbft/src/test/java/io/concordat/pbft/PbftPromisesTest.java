@@ -64,7 +64,7 @@ class PbftPromisesTest {
         CheckpointCertificate known = TestSignatures.checkpoint(64, FOUR);
         SnapshotId id = new SnapshotId(64, 0, known.chain(), known.root(), A, known.bytes(), 1);
         LogStart start = new LogStart(
-                id.place(), TestSignatures.members(4), 0, new SnapshotMark(id, TestSignatures.members(4), 0));
+                id.position(), TestSignatures.members(4), 0, new SnapshotMark(id, TestSignatures.members(4), 0));
         return new PbftPromises().unproved(start, new LogWrite(1, List.of(ops), null, null));
     }
 

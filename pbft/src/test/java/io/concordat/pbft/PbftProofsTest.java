@@ -130,7 +130,7 @@ class PbftProofsTest {
     }
 
     @Test
-    void anEntryNeedsTheCertificateOfItsOwnBatchInItsOwnPlace() {
+    void anEntryNeedsTheCertificateOfItsOwnBatchAtItsOwnIndex() {
         TestMember member = busy().member(3);
         LogEntry entry = member.entries().get(5);
         Examination examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
@@ -182,7 +182,7 @@ class PbftProofsTest {
     }
 
     @Test
-    void aSnapshotIsWhatAQuorumHasSignedInPlaceStateAndSize() {
+    void aSnapshotIsWhatAQuorumHasSignedInPositionStateAndSize() {
         Examination examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
         assertThat(examination.snapshot(snapshot(64, A, B, 100))).contains("nothing proves");
         assertThat(examination.record(PbftRecords.marked(TestSignatures.checkpoint(64, FOUR))))

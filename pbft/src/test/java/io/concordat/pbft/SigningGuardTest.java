@@ -22,7 +22,7 @@ class SigningGuardTest {
     }
 
     @Test
-    void anotherDigestForOnePlaceIsRefused() {
+    void anotherDigestForOneSlotIsRefused() {
         guard.sign(Phase.COMMIT, 0, 5, A);
         refused(() -> guard.sign(Phase.COMMIT, 0, 5, B));
         guard.sign(Phase.COMMIT, 1, 5, B);

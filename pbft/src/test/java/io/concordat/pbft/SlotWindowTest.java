@@ -29,7 +29,7 @@ class SlotWindowTest {
     }
 
     @Test
-    void whatIsSettledGoesAndItsPlaceIsTakenByAFreshOne() {
+    void whatIsSettledGoesAndIsReplacedByAFreshOne() {
         Slot settled = slots.at(11);
         Slot stays = slots.at(13);
         slots.raise(11);

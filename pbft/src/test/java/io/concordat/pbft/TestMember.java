@@ -240,11 +240,11 @@ final class TestMember {
     }
 
     private LogTail tail() {
-        LogTail place =
-                beginning == null ? LogTail.EMPTY : beginning.snapshot().id().place();
+        LogTail position =
+                beginning == null ? LogTail.EMPTY : beginning.snapshot().id().position();
         LogEntry last = log.isEmpty() ? null : log.lastEntry().getValue();
-        return last == null || last.index() < place.index()
-                ? place
+        return last == null || last.index() < position.index()
+                ? position
                 : new LogTail(last.term(), last.index(), last.hash());
     }
 

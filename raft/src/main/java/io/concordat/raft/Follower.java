@@ -165,8 +165,8 @@ final class Follower implements RoleState {
     /** The leader's log begins after the end of this one, as far as the leader can tell. */
     private void offered(int sender, InstallSnapshot offer) {
         RaftLog log = core.log;
-        Position place = Position.of(offer.mark().id().place());
-        String contradiction = log.contradiction(place);
+        Position position = Position.of(offer.mark().id().position());
+        String contradiction = log.contradiction(position);
         if (contradiction != null) {
             core.out.add(new Effect.ReportByzantine(sender, contradiction));
             return;
@@ -175,26 +175,26 @@ final class Follower implements RoleState {
         if (core.snapshots.isSwapping(offer.mark())) {
             return; // acknowledged when the state is swapped in
         }
-        if (place.index() < log.boundary().index()) {
+        if (position.index() < log.boundary().index()) {
             matched(sender, Position.of(log.boundary()), 0);
-        } else if (log.terms.at(place.index()) == place.term()) {
-            matched(sender, place, place.index());
+        } else if (log.terms.at(position.index()) == position.term()) {
+            matched(sender, position, position.index());
         } else {
             core.snapshots.offered(sender, offer.mark());
         }
     }
 
-    /** A snapshot has replaced log and state up to {@code place}. */
-    void installed(LogTail place) {
-        core.acknowledgements.matched(Position.of(place));
+    /** A snapshot has replaced log and state up to {@code position}. */
+    void installed(LogTail position) {
+        core.acknowledgements.matched(Position.of(position));
         synced();
     }
 
-    /** No member can supply the snapshot at {@code place}: the leader may offer another one. */
-    void declineSnapshot(LogTail place) {
+    /** No member can supply the snapshot at {@code position}: the leader may offer another one. */
+    void declineSnapshot(LogTail position) {
         if (core.leader() != 0) {
             LogTail tail = core.log.tail();
-            Position refused = new Position(place.index(), tail.term(), Hash.ZERO);
+            Position refused = new Position(position.index(), tail.term(), Hash.ZERO);
             answer(core.leader(), Verdict.REFUSED, refused, tail.index());
         }
     }

@@ -164,7 +164,7 @@ final class FollowerProgress {
         check();
     }
 
-    /** The logs differ at {@code refused}; {@code candidate} is the last place where they may agree. */
+    /** The logs differ at {@code refused}; {@code candidate} is the last position where they may agree. */
     void refused(long refused, long candidate) {
         if (probing ? refused != next - 1 : refused <= match) {
             return; // answers an older message

@@ -200,20 +200,20 @@ final class RaftLog {
     long restart(SnapshotMark mark) {
         Invariant.check(
                 mark.index() > commit, "a snapshot at %d in place of a log committed up to %d", mark.index(), commit);
-        LogTail place = mark.id().place();
-        out.write(new LogStart(place, mark.membership(), genesisEpoch, mark).toRecord());
+        LogTail position = mark.id().position();
+        out.write(new LogStart(position, mark.membership(), genesisEpoch, mark).toRecord());
         long seq = out.write(new RecordOp.Delete(RecordKind.BATCH, boundary.index() + 1, Long.MAX_VALUE));
         out.tailMoves();
         stagedFrom = 1;
         writes.overwrite(1);
-        terms.restart(place);
-        cache.restart(place.index());
-        configurations.restart(place.index(), mark.membership());
+        terms.restart(position);
+        cache.restart(position.index());
+        configurations.restart(position.index(), mark.membership());
         lastProposedNanos = mark.clusterNanos();
-        boundary = place;
+        boundary = position;
         snapshot = mark;
-        tail = place;
-        commit = place.index();
+        tail = position;
+        commit = position.index();
         return seq;
     }
 

@@ -30,7 +30,7 @@ final class RaftSnapshots {
         this.retention = new LogStart.Retention(core.config.trailingBytes());
         SnapshotMark start = core.log.snapshot();
         if (start != null) {
-            retention.marked(start.id().place(), 0);
+            retention.marked(start.id().position(), 0);
         }
     }
 
@@ -46,7 +46,7 @@ final class RaftSnapshots {
                 "a snapshot of entry %d of term %d, which the log does not hold",
                 mark.index(),
                 mark.id().term());
-        retention.marked(mark.id().place(), log.appendedBytes());
+        retention.marked(mark.id().position(), log.appendedBytes());
         LogTail boundary = retention.choose(log.boundary(), core.role().neededAfter(), log.appendedBytes());
         log.compact(boundary, mark);
         core.out.add(new Effect.Compact(boundary.index()));
@@ -90,18 +90,18 @@ final class RaftSnapshots {
             return; // replaced by a later offer
         }
         fetching = null;
-        LogTail place = mark.id().place();
-        boolean held = core.log.terms.at(place.index()) == place.term();
-        if (held || place.index() <= core.log.commit() || !(core.role() instanceof Follower)) {
+        LogTail position = mark.id().position();
+        boolean held = core.log.terms.at(position.index()) == position.term();
+        if (held || position.index() <= core.log.commit() || !(core.role() instanceof Follower)) {
             core.out.add(new Effect.AbandonInstall(mark.id()));
             return; // the entries arrived after all, or this replica may lead with its present log
         }
         long seq = core.log.restart(mark);
         core.installed(mark);
-        retention.restarted(place, core.log.appendedBytes());
+        retention.restarted(position, core.log.appendedBytes());
         swapping = mark;
         core.out.add(new Effect.SwapState(mark, seq));
-        core.out.add(new Effect.Compact(place.index()));
+        core.out.add(new Effect.Compact(position.index()));
     }
 
     /** The state machine is at the snapshot: this replica may acknowledge it. */
@@ -109,7 +109,7 @@ final class RaftSnapshots {
         if (isSame(swapping, id)) {
             swapping = null;
             if (core.role() instanceof Follower follower) {
-                follower.installed(id.place());
+                follower.installed(id.position());
             }
         }
     }
@@ -118,7 +118,7 @@ final class RaftSnapshots {
         if (isSame(fetching, id)) {
             fetching = null;
             if (core.role() instanceof Follower follower) {
-                follower.declineSnapshot(id.place());
+                follower.declineSnapshot(id.position());
             }
         }
     }

@@ -25,7 +25,7 @@ final class Fixtures {
 
     private Fixtures() {}
 
-    /** An entry at {@code index} after {@code previous}; {@code mark} tells entries of one place apart. */
+    /** An entry at {@code index} after {@code previous}; {@code mark} distinguishes entries at one index. */
     static LogEntry entry(Hash previous, long index, long term, long mark) {
         return LogChain.append(previous, term, Batch.of(index, mark, mark, List.of()), CONTEXT);
     }

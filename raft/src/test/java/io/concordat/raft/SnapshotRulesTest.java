@@ -53,7 +53,7 @@ class SnapshotRulesTest {
                 .containsExactly(2, 3));
         fetched(b, leaders, 4);
         assertThat(b.replica.disk.log).isEmpty();
-        assertThat(b.replica.disk.boundary()).isEqualTo(markOf(leaders, 4).id().place());
+        assertThat(b.replica.disk.boundary()).isEqualTo(markOf(leaders, 4).id().position());
         AppendReply reply = b.lastSent(AppendReply.class);
         assertThat(reply.verdict()).isEqualTo(Verdict.ACCEPTED);
         assertThat(reply.index()).isEqualTo(4);

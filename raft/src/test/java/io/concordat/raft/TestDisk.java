@@ -61,7 +61,7 @@ final class TestDisk implements DurableImage {
         if (start != null && tail().index() < start.snapshot().index()) {
             log.clear();
             start = new LogStart(
-                    start.snapshot().id().place(),
+                    start.snapshot().id().position(),
                     start.snapshot().membership(),
                     start.genesisEpoch(),
                     start.snapshot());

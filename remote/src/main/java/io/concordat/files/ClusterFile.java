@@ -49,7 +49,7 @@ public record ClusterFile(
     public static ClusterFile read(Path file) {
         TomlFile toml = TomlFile.read(file);
         SortedMap<String, String> settings = toml.flattened("settings", List.of());
-        ConfigKeys.check(settings, ConfigKey.Place.CLUSTER, NAME);
+        ConfigKeys.check(settings, ConfigKey.Scope.CLUSTER, NAME);
         for (String key : List.of("protocol", "services", "groups")) {
             if (settings.containsKey(key)) {
                 throw ConfigRefused.usage(

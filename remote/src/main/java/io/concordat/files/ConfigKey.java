@@ -8,16 +8,16 @@ import io.concordat.config.Settings.Units;
  * @param least lowest value, in nanoseconds, bytes or plain units; ignored for text and flags
  * @param most highest value
  */
-public record ConfigKey(String name, Place place, Kind kind, String otherwise, long least, long most, String doc) {
+public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, long least, long most, String doc) {
     /** The file a key is in. */
-    public enum Place {
+    public enum Scope {
         /** Agreed by all nodes: a difference is refused when they meet. */
         CLUSTER("cluster.toml"),
         NODE("node.toml");
 
         private final String file;
 
-        Place(String file) {
+        Scope(String file) {
             this.file = file;
         }
 
@@ -61,18 +61,18 @@ public record ConfigKey(String name, Place place, Kind kind, String otherwise, l
     }
 
     /** Text or a flag. */
-    static ConfigKey of(Place place, Kind kind, String name, String otherwise) {
-        return new ConfigKey(name, place, kind, otherwise, 0, 0, "");
+    static ConfigKey of(Scope scope, Kind kind, String name, String otherwise) {
+        return new ConfigKey(name, scope, kind, otherwise, 0, 0, "");
     }
 
     /** A quantity; {@code bounds} are its lowest and its highest value, such as "1s to 60s". */
-    static ConfigKey of(Place place, Kind kind, String name, String otherwise, String bounds) {
+    static ConfigKey of(Scope scope, Kind kind, String name, String otherwise, String bounds) {
         String[] ends = bounds.split(" to ");
-        return new ConfigKey(name, place, kind, otherwise, kind.parse(ends[0]), kind.parse(ends[1]), "");
+        return new ConfigKey(name, scope, kind, otherwise, kind.parse(ends[0]), kind.parse(ends[1]), "");
     }
 
     ConfigKey means(String text) {
-        return new ConfigKey(name, place, kind, otherwise, least, most, text);
+        return new ConfigKey(name, scope, kind, otherwise, least, most, text);
     }
 
     /** Throws {@link ConfigRefused}, naming key, value and what was expected. */

@@ -5,8 +5,8 @@ import static io.concordat.files.ConfigKey.Kind.DURATION;
 import static io.concordat.files.ConfigKey.Kind.FLAG;
 import static io.concordat.files.ConfigKey.Kind.NUMBER;
 import static io.concordat.files.ConfigKey.Kind.TEXT;
-import static io.concordat.files.ConfigKey.Place.CLUSTER;
-import static io.concordat.files.ConfigKey.Place.NODE;
+import static io.concordat.files.ConfigKey.Scope.CLUSTER;
+import static io.concordat.files.ConfigKey.Scope.NODE;
 
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -164,14 +164,14 @@ public final class ConfigKeys {
         return found;
     }
 
-    /** Checks every key and value, and that each may stand in {@code place}. */
-    public static void check(SortedMap<String, String> values, ConfigKey.Place place, String file) {
+    /** Checks every key and value, and that each is allowed in {@code scope}. */
+    public static void check(SortedMap<String, String> values, ConfigKey.Scope scope, String file) {
         values.forEach((name, value) -> {
             ConfigKey key = named(name);
-            if (key.place() != place) {
+            if (key.scope() != scope) {
                 throw ConfigRefused.usage(
                         name + " does not belong in " + file,
-                        "in " + key.place().file());
+                        "in " + key.scope().file());
             }
             key.check(value);
         });

@@ -20,13 +20,13 @@ public record NodeFile(int node, Settings settings) {
     public static NodeFile read(Path directory) {
         TomlFile toml = TomlFile.read(directory.resolve(NAME));
         SortedMap<String, String> settings = toml.flattened("", List.of("node"));
-        ConfigKeys.check(settings, ConfigKey.Place.NODE, NAME);
+        ConfigKeys.check(settings, ConfigKey.Scope.NODE, NAME);
         return new NodeFile(toml.number("node"), Settings.of(settings));
     }
 
     /** With {@code more}, which take precedence; checked like the file. */
     public NodeFile with(SortedMap<String, String> more) {
-        ConfigKeys.check(more, ConfigKey.Place.NODE, "the settings of one member");
+        ConfigKeys.check(more, ConfigKey.Scope.NODE, "the settings of one member");
         TreeMap<String, String> all = new TreeMap<>(settings.values());
         all.putAll(more);
         return new NodeFile(node, Settings.of(all));

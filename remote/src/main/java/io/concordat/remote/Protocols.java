@@ -46,13 +46,13 @@ public final class Protocols {
             ProtocolFactory other = found.put(factory.name(), factory);
             if (other != null) {
                 throw new IllegalStateException("protocol " + factory.name() + " is on the class path twice: "
-                        + place(other) + " and " + place(factory));
+                        + location(other) + " and " + location(factory));
             }
         }
         return found;
     }
 
-    private static String place(ProtocolFactory factory) {
+    private static String location(ProtocolFactory factory) {
         var source = factory.getClass().getProtectionDomain().getCodeSource();
         return source == null
                 ? factory.getClass().getName()

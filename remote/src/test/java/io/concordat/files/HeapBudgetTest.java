@@ -27,7 +27,7 @@ class HeapBudgetTest {
     void X2_reducedLimitsFitAndAreAllowed(String heap, int groups) {
         TreeMap<String, String> reduced = new TreeMap<>(HeapBudget.fitting(NOTHING, groups, Units.bytes(heap)));
         assertThat(reduced).containsKeys("limits.state-bytes", "limits.state-bytes-per-client");
-        ConfigKeys.check(reduced, ConfigKey.Place.CLUSTER, "cluster.toml");
+        ConfigKeys.check(reduced, ConfigKey.Scope.CLUSTER, "cluster.toml");
         HeapBudget.check(Settings.of(reduced), groups, Units.bytes(heap));
     }
 

@@ -26,7 +26,7 @@ public final class ServiceCatalog {
             ServiceProvider other = providers.putIfAbsent(provider.name(), provider);
             if (other != null) {
                 throw new IllegalArgumentException("service " + provider.name() + " is on the class path twice: from "
-                        + place(other) + " and " + place(provider));
+                        + location(other) + " and " + location(provider));
             }
         }
     }
@@ -35,7 +35,7 @@ public final class ServiceCatalog {
         return new ServiceCatalog(ServiceLoader.load(ServiceProvider.class));
     }
 
-    private static String place(ServiceProvider provider) {
+    private static String location(ServiceProvider provider) {
         var source = provider.getClass().getProtectionDomain().getCodeSource();
         String name = provider.getClass().getName();
         return source == null ? name : name + " in " + source.getLocation();

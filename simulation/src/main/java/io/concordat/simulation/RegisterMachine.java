@@ -185,12 +185,12 @@ final class RegisterMachine implements StateMachine {
         return new ByteWriter(16).u32(random.below(REGISTERS)).toBytes();
     }
 
-    /** The meaning of registers without a state machine: every version of every register, by place. */
+    /** The meaning of registers without a state machine: every version of every register, by position. */
     static final class RegisterModel implements Workload.Model {
         private final TreeMap<Bytes, TreeMap<Long, Long>> versions = new TreeMap<>();
 
         @Override
-        public Bytes reply(long place, Bytes command, Bytes replied) {
+        public Bytes reply(long position, Bytes command, Bytes replied) {
             try {
                 ByteReader in = new ByteReader(command);
                 int kind = in.u8();
@@ -199,7 +199,7 @@ final class RegisterMachine implements StateMachine {
                 long before = register.isEmpty() ? 0 : register.lastEntry().getValue();
                 if (kind == SET || kind == ADD) {
                     long after = kind == SET ? value : before + value;
-                    register.put(place, after);
+                    register.put(position, after);
                     return number(kind == SET ? before : after);
                 }
                 return kind == EMIT ? number(value) : replied;
@@ -209,9 +209,9 @@ final class RegisterMachine implements StateMachine {
         }
 
         @Override
-        public Bytes answer(long place, Bytes query, Bytes answered) {
+        public Bytes answer(long position, Bytes query, Bytes answered) {
             Map.Entry<Long, Long> version =
-                    versions.getOrDefault(query, new TreeMap<>()).floorEntry(place);
+                    versions.getOrDefault(query, new TreeMap<>()).floorEntry(position);
             return number(version == null ? 0 : version.getValue());
         }
     }

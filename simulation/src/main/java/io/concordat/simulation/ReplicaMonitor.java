@@ -35,7 +35,7 @@ import io.concordat.services.Services;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Figures;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
-import io.concordat.simulation.internal.invariants.ExecutionInvariants.Place;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.time.VirtualTime;
 import java.io.IOException;
@@ -357,10 +357,10 @@ final class ReplicaMonitor implements DiskImage.Listener {
         return text.toString();
     }
 
-    void executed(Place place, long id, Bytes command, Bytes reply) {
-        invariants.clients.replied(place, command, reply);
+    void executed(CommandPosition position, long id, Bytes command, Bytes reply) {
+        invariants.clients.replied(position, command, reply);
         if (tracer.on()) {
-            tracer.line(node, "execute", place + " id=" + id + " " + command + " -> " + reply);
+            tracer.line(node, "execute", position + " id=" + id + " " + command + " -> " + reply);
         }
     }
 
@@ -431,8 +431,8 @@ final class ReplicaMonitor implements DiskImage.Listener {
 
     /**
      * The state machine under test, between the replica and the invariants. A command has an id in front, which is
-     * removed here. A reply gets its place in the committed order in front, and an answer the index that the query saw:
-     * so clients can compare what they receive with what was executed.
+     * removed here. A reply gets its position in the committed order in front, and an answer the index that the query
+     * saw: so clients can compare what they receive with what was executed.
      */
     static final class ObservedMachine implements StateMachine {
         private static final int ID_LENGTH = 8;
@@ -447,7 +447,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         private final Invariants invariants;
         private final int node;
         private long index;
-        private int position;
+        private int offset;
         private StateMachine machine;
         private final @Nullable Services services;
         private final boolean newBuild;
@@ -499,9 +499,9 @@ final class ReplicaMonitor implements DiskImage.Listener {
         public Bytes apply(Command command) {
             if (command.index() != index) {
                 index = command.index();
-                position = 0;
+                offset = 0;
             }
-            Place place = new Place(index, position++);
+            CommandPosition position = new CommandPosition(index, offset++);
             long id = id(command.bytes());
             Bytes inner = withoutId(command.bytes());
             invariants.execution.clusterTime(node, command.clusterNanos());
@@ -509,19 +509,19 @@ final class ReplicaMonitor implements DiskImage.Listener {
             invariants.clients.executes(command.session(), command.clusterNanos());
             if (services != null && forService(command.bytes())) {
                 Bytes reply = services.apply(new InnerCommand(command, command.bytes()));
-                invariants.execution.result(node, place, command.bytes(), command.clusterNanos(), reply);
+                invariants.execution.result(node, position, command.bytes(), command.clusterNanos(), reply);
                 return reply;
             }
             if (!monitor.byzantine.hostile(command.clientKey())) {
-                invariants.clients.ran(id, place);
+                invariants.clients.ran(id, position);
             }
             count("apply");
             Bytes reply = machine.apply(new InnerCommand(command, inner));
-            invariants.execution.result(node, place, inner, command.clusterNanos(), reply);
-            monitor.executed(place, id, inner, reply);
+            invariants.execution.result(node, position, inner, command.clusterNanos(), reply);
+            monitor.executed(position, id, inner, reply);
             return new ByteWriter(12 + reply.length())
                     .u64(index)
-                    .u32(place.position())
+                    .u32(position.offset())
                     .raw(reply)
                     .toBytes();
         }

@@ -13,7 +13,7 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.ServiceUser;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
-import io.concordat.simulation.internal.invariants.ExecutionInvariants.Place;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
@@ -327,14 +327,15 @@ final class SimulatedClient {
     private void replied(long id, long begun, Bytes reply) {
         try {
             ByteReader in = new ByteReader(reply);
-            Place place = new Place(in.u64(), in.u32());
+            CommandPosition position = new CommandPosition(in.u64(), in.u32());
             Bytes result = in.raw(in.remaining());
-            cluster.invariants.clients.answered(() -> "command " + id, begun, place.order(), false);
-            Bytes executed = cluster.invariants.execution.resultAt(place);
+            cluster.invariants.clients.answered(() -> "command " + id, begun, position.order(), false);
+            Bytes executed = cluster.invariants.execution.resultAt(position);
             if (!result.equals(executed)) {
                 cluster.invariants.checks.violated(
                         "reply-was-executed",
-                        "command " + id + " got " + result + " from " + place + ", where the result was " + executed);
+                        "command " + id + " got " + result + " from " + position + ", where the result was "
+                                + executed);
             }
         } catch (MalformedException e) {
             cluster.invariants.checks.violated("reply-well-formed", "command " + id + ": " + reply);
@@ -364,7 +365,7 @@ final class SimulatedClient {
         try {
             ByteReader in = new ByteReader(answer);
             long index = in.u64();
-            cluster.invariants.clients.answered(() -> "query " + query, begun, Place.afterBatch(index), true);
+            cluster.invariants.clients.answered(() -> "query " + query, begun, CommandPosition.afterBatch(index), true);
             cluster.invariants.clients.read(index, query, in.raw(in.remaining()));
         } catch (MalformedException e) {
             cluster.invariants.checks.violated("reply-well-formed", "query " + query + ": " + answer);

@@ -275,8 +275,8 @@ final class SimulationRun {
             }
             if (rounds++ % 5 == 0) {
                 for (int i = 0; i < answers.length; i++) {
-                    int place = i;
-                    question.ask(nodes.get(i).number, answer -> answers[place] = answer);
+                    int slot = i;
+                    question.ask(nodes.get(i).number, answer -> answers[slot] = answer);
                 }
             }
             return false;

@@ -33,21 +33,21 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
         /** Accepts everything: replicas are then only compared with each other. */
         Model NONE = new Model() {
             @Override
-            public Bytes reply(long place, Bytes command, Bytes replied) {
+            public Bytes reply(long position, Bytes command, Bytes replied) {
                 return replied;
             }
 
             @Override
-            public Bytes answer(long place, Bytes query, Bytes answered) {
+            public Bytes answer(long position, Bytes query, Bytes answered) {
                 return answered;
             }
         };
 
         /** Gets the next command of the committed order and the reply of a replica. Returns the correct reply. */
-        Bytes reply(long place, Bytes command, Bytes replied);
+        Bytes reply(long position, Bytes command, Bytes replied);
 
-        /** The correct answer to {@code query} in the state right after {@code place}. */
-        Bytes answer(long place, Bytes query, Bytes answered);
+        /** The correct answer to {@code query} in the state right after {@code position}. */
+        Bytes answer(long position, Bytes query, Bytes answered);
 
         /** A command and its reply in the report of a violation. */
         default String describe(Bytes command, Bytes reply) {
@@ -103,13 +103,13 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
 
     private record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implements Model {
         @Override
-        public Bytes reply(long place, Bytes command, Bytes replied) {
+        public Bytes reply(long position, Bytes command, Bytes replied) {
             check.reply(request(command), decoded(command, replied));
             return replied;
         }
 
         @Override
-        public Bytes answer(long place, Bytes query, Bytes answered) {
+        public Bytes answer(long position, Bytes query, Bytes answered) {
             check.answer(request(query), decoded(query, answered));
             return answered;
         }

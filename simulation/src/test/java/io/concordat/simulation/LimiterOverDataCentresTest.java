@@ -186,7 +186,7 @@ class LimiterOverDataCentresTest {
             }
         }
 
-        /** Commands have a number in front, and their replies the place of the command. */
+        /** Commands have a number in front, and their replies the position of the command. */
         private CompletableFuture<Outcome> submit(Bytes command) {
             ClientSession open = session;
             if (open == null) {

@@ -41,10 +41,10 @@ final class Switch implements StateMachine {
         return new ByteWriter(8).u64(value).toBytes();
     }
 
-    private static long at(int place, Bytes bytes) {
+    private static long at(int position, Bytes bytes) {
         try {
             ByteReader in = new ByteReader(bytes);
-            for (int i = 0; i < place; i++) {
+            for (int i = 0; i < position; i++) {
                 in.u64();
             }
             return in.u64();
@@ -82,17 +82,17 @@ final class Switch implements StateMachine {
         private final TreeMap<Long, Long> values = new TreeMap<>(Map.of(-1L, 0L));
 
         @Override
-        public Bytes reply(long place, Bytes command, Bytes replied) {
+        public Bytes reply(long position, Bytes command, Bytes replied) {
             boolean equal = values.lastEntry().getValue() == at(0, command);
             if (equal) {
-                values.put(place, at(1, command));
+                values.put(position, at(1, command));
             }
             return number(equal ? 1 : 0);
         }
 
         @Override
-        public Bytes answer(long place, Bytes query, Bytes answered) {
-            return number(values.floorEntry(place).getValue());
+        public Bytes answer(long position, Bytes query, Bytes answered) {
+            return number(values.floorEntry(position).getValue());
         }
     }
 }

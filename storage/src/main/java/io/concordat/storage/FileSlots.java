@@ -21,11 +21,11 @@ final class FileSlots implements SlotFile {
     private final FileChannel channel;
     private final Executor syncing;
     private final boolean sync;
-    private final long place;
+    private final long fileId;
     private volatile @Nullable String failure;
 
-    FileSlots(FileChannel channel, Executor syncing, boolean sync, long place) {
-        this.place = place;
+    FileSlots(FileChannel channel, Executor syncing, boolean sync, long fileId) {
+        this.fileId = fileId;
         this.channel = channel;
         this.syncing = syncing;
         this.sync = sync;
@@ -46,10 +46,10 @@ final class FileSlots implements SlotFile {
         if (created) {
             DurableFiles.sync(DurableFiles.parentOf(file));
         }
-        return new FileSlots(channel, syncing, sync, place(file));
+        return new FileSlots(channel, syncing, sync, fileId(file));
     }
 
-    /** Read-only slots have no place: looking at a copy is always right. */
+    /** Read-only slots have no file id: reading a copy is always safe. */
     static FileSlots openReadOnly(Path file) throws IOException {
         return new FileSlots(FileChannel.open(file, StandardOpenOption.READ), Runnable::run, false, 0);
     }
@@ -58,7 +58,7 @@ final class FileSlots implements SlotFile {
      * The inodes of the file and its directory, and when the file was created: inodes of removed files are used again,
      * and no tool that copies files can set the time of creation. 0 where there are no inodes.
      */
-    private static long place(Path file) throws IOException {
+    private static long fileId(Path file) throws IOException {
         try {
             long own = ((Number) Files.getAttribute(file, "unix:ino")).longValue();
             long directory = ((Number) Files.getAttribute(DurableFiles.parentOf(file), "unix:ino")).longValue();
@@ -79,8 +79,8 @@ final class FileSlots implements SlotFile {
     }
 
     @Override
-    public long place() {
-        return place;
+    public long fileId() {
+        return fileId;
     }
 
     @Override

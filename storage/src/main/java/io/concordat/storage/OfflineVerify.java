@@ -329,7 +329,7 @@ public final class OfflineVerify {
      *
      * @param file relative to the data directory
      * @param offset of the damaged block in the file, -1 when only the record is known
-     * @param record the record concerned, empty when only the place in the file is known
+     * @param record the record concerned, empty when only the offset in the file is known
      */
     public record Mismatch(String file, long offset, String record, String message) {}
 }

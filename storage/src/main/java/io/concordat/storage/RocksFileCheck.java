@@ -25,10 +25,10 @@ record RocksFileCheck(List<Damage> damaged, Optional<Damage> torn) {
     private static final int KIB = 1 << 10;
 
     /**
-     * One damaged place.
+     * One damaged part of a file.
      *
      * @param offset where the damaged part begins in the file
-     * @param record the damaged record, or what else the place belongs to
+     * @param record the damaged record, or what else the bytes belong to
      */
     record Damage(long offset, String record, String what) {}
 

@@ -67,7 +67,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aNewNodeTakesNobodysPlace() throws Exception {
+    void aNewNodeOverwritesNoExistingDirectory() throws Exception {
         Files.createDirectories(data);
         Files.writeString(data.resolve("something"), "mine");
         refused(ErrorCode.STORAGE_FAILED, "not empty", () -> {

@@ -57,7 +57,7 @@ class SnapshotFilesTest {
                 event -> taken.add(((Event.SnapshotReady) event).mark()));
         taking.take(
                 new FrozenGroup(6, 0, state.freeze(), null),
-                new Writing.Place(1, Hash.ZERO, StoredNode.GENESIS, Pace.NONE));
+                new Writing.Metadata(1, Hash.ZERO, StoredNode.GENESIS, Pace.NONE));
         while (taken.isEmpty()) {
             node.loop.advance(1_000_000_000L);
         }

@@ -36,12 +36,12 @@ public final class YardstickCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
-        Path place = directory == null ? Path.of(System.getProperty("java.io.tmpdir")) : directory;
+        Path location = directory == null ? Path.of(System.getProperty("java.io.tmpdir")) : directory;
         Ed25519Signer signer = new Ed25519Signer(Bytes.wrap(new byte[32]));
         Ed25519Verifier verifier = new Ed25519Verifier();
         Bytes message = Bytes.wrap(new byte[200]);
         Bytes signature = signer.sign(message);
-        Map<String, Object> figures = Json.object("syncedWrite4KiBMicros", syncedWrite(place));
+        Map<String, Object> figures = Json.object("syncedWrite4KiBMicros", syncedWrite(location));
         figures.put("signMicros", median(() -> signer.sign(message)));
         figures.put("verifyMicros", median(() -> verifier.verify(signer.publicKey(), message, signature)));
         figures.put("loopbackRoundTripMicros", loopback());

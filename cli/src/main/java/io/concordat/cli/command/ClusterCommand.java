@@ -54,9 +54,9 @@ public final class ClusterCommand {
     private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
 
     @Command(name = "up", description = "Start every node that is not running; return when the cluster serves.")
-    int up(@Mixin Place place, @Mixin Output output) throws IOException {
-        Path directory = place.directory();
-        NodeProcesses processes = place.processes();
+    int up(@Mixin ClusterDirectory location, @Mixin Output output) throws IOException {
+        Path directory = location.directory();
+        NodeProcesses processes = location.processes();
         try {
             long began = System.nanoTime();
             TreeSet<Integer> started = new TreeSet<>();
@@ -141,14 +141,14 @@ public final class ClusterCommand {
     }
 
     @Command(name = "down", description = "Stop every node cleanly.")
-    void down(@Mixin Place place, @Mixin Output output) {
-        List<Integer> stopped = place.processes().stopAll();
+    void down(@Mixin ClusterDirectory location, @Mixin Output output) {
+        List<Integer> stopped = location.processes().stopAll();
         output.result(Map.of("stopped", stopped), "down: stopped " + stopped);
     }
 
     @Command(name = "ps", description = "List the nodes and their processes.")
-    void ps(@Mixin Place place, @Mixin Output output) {
-        NodeProcesses processes = place.processes();
+    void ps(@Mixin ClusterDirectory location, @Mixin Output output) {
+        NodeProcesses processes = location.processes();
         List<Map<String, Object>> rows = new ArrayList<>();
         for (int node : processes.nodes()) {
             ClusterFile.NodeEntry entry = processes.cluster().node(node);
@@ -162,15 +162,15 @@ public final class ClusterCommand {
 
     @Command(name = "logs", description = "Print the nodes' logs.")
     void logs(
-            @Mixin Place place,
+            @Mixin ClusterDirectory location,
             @Parameters(index = "1", paramLabel = "I", arity = "0..1", description = "One node's only.") @Nullable
                     Integer only,
             @Option(names = "-f", description = "Follow them until interrupted.") boolean follow,
             @Mixin Output output)
             throws IOException {
-        Integer alone = only == null ? place.numberInsteadOfDirectory() : null;
+        Integer alone = only == null ? location.numberInsteadOfDirectory() : null;
         Integer node = alone == null ? only : alone;
-        NodeProcesses processes = place.processes();
+        NodeProcesses processes = location.processes();
         if (node != null) {
             processes.cluster().node(node);
         }
@@ -188,7 +188,7 @@ public final class ClusterCommand {
     }
 
     /** The cluster's directory: an argument, or found as every other command finds it. */
-    static final class Place {
+    static final class ClusterDirectory {
         @Parameters(index = "0", arity = "0..1", paramLabel = "DIR", description = "The cluster's directory.")
         private @Nullable Path argument;
 

@@ -130,7 +130,7 @@ public final class LimitCommands {
                     row.put("remaining", entry.remaining());
                     row.put("resetAfterMillis", millis(entry.resetAfterNanos()));
                     rows.add(row);
-                    after = entry.place();
+                    after = entry.cursor();
                 }
             } while (page.more());
         }

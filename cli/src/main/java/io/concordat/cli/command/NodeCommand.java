@@ -57,7 +57,7 @@ public final class NodeCommand extends ResultCommand {
     @Option(
             names = "--accept-moved",
             description = "Confirm that data/ was copied here after a crash and that no newer copy exists, then exit."
-                    + " Start the node afterwards as usual. Without this, a crashed directory in a new place counts"
+                    + " Start the node afterwards as usual. Without this, a crashed directory at a new path counts"
                     + " as lost and is recovered from the other nodes. With an older copy, acknowledged writes are"
                     + " lost.")
     private boolean acceptMoved;

@@ -96,7 +96,7 @@ public final class ReferenceCommands {
             List<Map<String, Object>> rows = new ArrayList<>();
             for (ConfigKey key : ConfigKeys.all()) {
                 Map<String, Object> row =
-                        Json.object("key", key.name(), "file", key.place().file());
+                        Json.object("key", key.name(), "file", key.scope().file());
                 row.put("default", key.otherwise());
                 row.put("bounds", key.bounds());
                 row.put("meaning", key.doc());
@@ -112,7 +112,7 @@ public final class ReferenceCommands {
                     .map(key -> String.format(
                             "| `%s` | %s | %s | %s | %s |",
                             key.name(),
-                            key.place().file(),
+                            key.scope().file(),
                             key.otherwise().isEmpty() ? "" : "`" + key.otherwise() + "`",
                             key.bounds(),
                             key.doc()))
@@ -133,7 +133,7 @@ public final class ReferenceCommands {
             Settings own = Files.exists(directory.resolve(NodeFile.NAME))
                     ? NodeFile.read(directory).settings()
                     : Settings.NONE;
-            // Keys with a place of their own in cluster.toml.
+            // Keys outside [settings] in cluster.toml.
             List<String> groups = cluster.groups().stream()
                     .map(ClusterFile.GroupEntry::name)
                     .filter(name -> !name.equals("main"))
@@ -144,12 +144,12 @@ public final class ReferenceCommands {
                     "groups", String.join(",", groups));
             List<Map<String, Object>> rows = new ArrayList<>();
             for (ConfigKey key : ConfigKeys.all()) {
-                Settings from = key.place() == ConfigKey.Place.CLUSTER ? cluster.settings() : own;
+                Settings from = key.scope() == ConfigKey.Scope.CLUSTER ? cluster.settings() : own;
                 String value = from.values().getOrDefault(key.name(), always.get(key.name()));
                 rows.add(Json.object(
                         "key", key.name(),
                         "value", value == null ? key.otherwise() : value,
-                        "from", value == null ? "default" : key.place().file()));
+                        "from", value == null ? "default" : key.scope().file()));
             }
             output.list(rows);
         }

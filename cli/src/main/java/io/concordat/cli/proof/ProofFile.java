@@ -141,7 +141,7 @@ final class ProofFile {
         Map<String, Object> out = Json.object("ok", true, "proves", "receipt");
         out.put("session", receipt.bundle().session().toHex());
         out.put("number", receipt.number());
-        out.put("index", receipt.place().index());
+        out.put("index", receipt.batch().index());
         out.put("refused", receipt.outcome().refused());
         out.put("result", receipt.outcome().bytes().toHex());
         out.put(
@@ -237,7 +237,7 @@ final class ProofFile {
         out.put("session", receipt.bundle().session().toHex());
         out.put("number", receipt.number());
         out.put("command", receipt.command().toHex());
-        out.put("index", receipt.place().index());
+        out.put("index", receipt.batch().index());
         out.put("refused", receipt.outcome().refused());
         out.put("result", receipt.outcome().bytes().toHex());
         out.put(
@@ -250,13 +250,13 @@ final class ProofFile {
                                 reply.signature().toHex()))
                         .toList());
         out.put("bundle", receipt.bundle().encoded().toHex());
-        Receipt.Place place = receipt.place();
+        Receipt.BatchSummary batch = receipt.batch();
         List<String> bundles =
-                place.bundles().stream().map(digest -> digest.bytes().toHex()).toList();
+                batch.bundles().stream().map(digest -> digest.bytes().toHex()).toList();
         out.put(
                 "batch",
                 Json.object(
-                        "proposedNanos", place.proposedNanos(), "wallMillis", place.wallMillis(), "bundles", bundles));
+                        "proposedNanos", batch.proposedNanos(), "wallMillis", batch.wallMillis(), "bundles", bundles));
         out.put("certificate", receipt.certificate().toHex());
         return out;
     }
@@ -284,7 +284,7 @@ final class ProofFile {
                 context,
                 bundle,
                 in.path("number").asLong(),
-                new Receipt.Place(
+                new Receipt.BatchSummary(
                         in.path("index").asLong(),
                         batch.path("proposedNanos").asLong(),
                         batch.path("wallMillis").asLong(),

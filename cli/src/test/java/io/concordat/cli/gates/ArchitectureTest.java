@@ -49,16 +49,16 @@ class ArchitectureTest {
 
     @BeforeAll
     static void readBytecode() {
-        // By place: looking for packages opens every library on the class path, and most of them are not ours.
-        List<Location> places = Arrays.stream(
+        // By location: looking for packages opens every library on the class path, and most of them are not ours.
+        List<Location> locations = Arrays.stream(
                         System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> OUR_CLASSES.matcher(entry).find())
                 .map(ArchitectureTest::location)
                 .toList();
-        assertThat(places).hasSizeGreaterThan(5);
+        assertThat(locations).hasSizeGreaterThan(5);
         ours = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importLocations(places);
+                .importLocations(locations);
     }
 
     /** A build that packages first puts jars on the class path, not directories of classes. */

@@ -29,7 +29,7 @@ class CitationsTest {
             while (cited.find()) {
                 String name = cited.group().replaceFirst("^ROOT/", "");
                 if (List.of(root, root.resolve("docs"), file.resolveSibling("")).stream()
-                        .noneMatch(place -> Files.exists(place.resolve(name)))) {
+                        .noneMatch(location -> Files.exists(location.resolve(name)))) {
                     missing.add(root.relativize(file) + " cites " + name);
                 }
             }

@@ -67,7 +67,7 @@ final class Modules {
                             "remote")),
             Map.entry("cli", ALL),
             Map.entry("records", Set.of("consensus-core")));
-    private static final Pattern PLACE = Pattern.compile("/([^/]+)/target/");
+    private static final Pattern LOCATION = Pattern.compile("/([^/]+)/target/");
 
     private Modules() {}
 
@@ -76,8 +76,8 @@ final class Modules {
         if (!type.getPackageName().startsWith("io.concordat")) {
             return "";
         }
-        String place = type.getSource().map(s -> s.getUri().toString()).orElse("");
-        Matcher m = PLACE.matcher(place);
+        String location = type.getSource().map(s -> s.getUri().toString()).orElse("");
+        Matcher m = LOCATION.matcher(location);
         String module = "";
         while (m.find()) {
             module = m.group(1);

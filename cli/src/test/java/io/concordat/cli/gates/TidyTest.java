@@ -35,8 +35,8 @@ class TidyTest {
         Path root = SourceTree.root();
         Map<String, Integer> files = new TreeMap<>();
         for (Path file : SourceTree.files(root, ".java")) {
-            String place = root.relativize(file).toString();
-            if (place.contains("/src/main/") && !place.endsWith("-info.java")) {
+            String location = root.relativize(file).toString();
+            if (location.contains("/src/main/") && !location.endsWith("-info.java")) {
                 files.merge(root.relativize(file.getParent()).toString(), 1, Integer::sum);
             }
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The node's answers fall silent after so many bytes, for each of many places: whatever the status says of the command
+ * The node's answers fall silent after so many bytes, for each of many offsets: whatever the status says of the command
  * is true. Three: not executed. Four: unknown. Zero: executed, once.
  */
 class CutConnectionTest {

@@ -27,21 +27,21 @@ class FullDiskTest {
 
     private final List<Path> mounted = new ArrayList<>();
 
-    /** A small file system at {@code place}; without root the test is skipped, and says so. */
-    private void mount(Path place) throws Exception {
-        Files.createDirectories(place);
-        boolean done = done("mount", "-t", "tmpfs", "-o", "size=900m", "tmpfs", place.toString());
+    /** A small file system at {@code mountPoint}; without root the test is skipped, and says so. */
+    private void mount(Path mountPoint) throws Exception {
+        Files.createDirectories(mountPoint);
+        boolean done = done("mount", "-t", "tmpfs", "-o", "size=900m", "tmpfs", mountPoint.toString());
         if (!done) {
             System.err.println("SKIPPED, LOUDLY: FullDiskTest needs root, to mount a tmpfs");
         }
         Assumptions.assumeTrue(done, "needs root, to mount a tmpfs");
-        mounted.add(place);
+        mounted.add(mountPoint);
     }
 
     @AfterEach
     void unmount() throws Exception {
-        for (Path place : mounted) {
-            done("umount", "-l", place.toString());
+        for (Path mountPoint : mounted) {
+            done("umount", "-l", mountPoint.toString());
         }
     }
 

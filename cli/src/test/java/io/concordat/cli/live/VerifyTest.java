@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stopped node's directory: whole, or damaged at a place that is named. */
+/** A stopped node's directory: whole, or damaged at an offset that is named. */
 class VerifyTest {
     @TempDir
     Path home;
@@ -43,7 +43,7 @@ class VerifyTest {
     }
 
     @Test
-    void isExitSevenAndNamesThePlaceWhenAByteHasChanged() throws IOException {
+    void isExitSevenAndNamesTheOffsetWhenAByteHasChanged() throws IOException {
         Path victim;
         try (Stream<Path> files = Files.list(home.resolve("c/node-1/data/log"))) {
             victim = files.filter(f -> f.toString().matches(".*\\.(log|sst)"))

@@ -17,10 +17,10 @@ public interface SlotFile extends AutoCloseable {
     void sync(Completion completion);
 
     /**
-     * Where the file is, as a number that stays the same while the file stays in place and differs for a copy of it;
+     * Identifies the file: a number that stays the same while the file stays in place and differs for a copy of it;
      * 0 if that cannot be determined.
      */
-    default long place() {
+    default long fileId() {
         return 0;
     }
 

@@ -19,26 +19,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The contract of {@link Disk}, {@link KeyValueStore} and {@link SlotFile}: run every case of {@link #cases()} on a
- * place of its own, for instance as dynamic tests. A case throws {@link AssertionError} when the disk fails it.
+ * location of its own, for instance as dynamic tests. A case throws {@link AssertionError} when the disk fails it.
  */
 public final class DiskConformance {
     private DiskConformance() {}
 
     /** Where one case keeps its disk. */
-    public interface Place {
-        /** Opens the disk with all that earlier disks of this place held; the one before is closed by the case. */
+    public interface Location {
+        /** Opens the disk with all that earlier disks at this location held; the one before is closed by the case. */
         Disk open() throws Exception;
     }
 
     /** One rule, which {@code name} states. */
     public record Case(String name, Check check) {
-        public void run(Place place) throws Exception {
-            check.run(place);
+        public void run(Location location) throws Exception {
+            check.run(location);
         }
     }
 
     public interface Check {
-        void run(Place place) throws Exception;
+        void run(Location location) throws Exception;
     }
 
     public static List<Case> cases() {
@@ -108,20 +108,20 @@ public final class DiskConformance {
         return found;
     }
 
-    private static void survives(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void survives(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             write(disk.store(), put(key(1, 1), "a"), put(key(1, 2), ""));
             equal(disk.store().get(key(1, 1)), text("a"), "value");
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             equal(disk.store().get(key(1, 1)), text("a"), "value after a restart");
             equal(disk.store().get(key(1, 2)), Bytes.EMPTY, "empty value after a restart");
             equal(disk.store().get(key(1, 3)), null, "a key that was never written");
         }
     }
 
-    private static void inOrder(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void inOrder(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             Bytes key = key(0, 5);
             write(disk.store(), put(key, "old"), new Change.Delete(key), put(key, "new"));
             equal(disk.store().get(key), text("new"), "put after delete");
@@ -132,8 +132,8 @@ public final class DiskConformance {
         }
     }
 
-    private static void ranges(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void ranges(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             for (long i = 1; i <= 5; i++) {
                 write(disk.store(), put(key(0, i), "v"));
             }
@@ -142,13 +142,13 @@ public final class DiskConformance {
             write(disk.store(), new Change.DeleteRange(key(0, 5), key(0, 5)));
             equal(indexes(disk, 0), List.of(1L, 4L, 5L), "keys after deleting an empty range");
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             equal(indexes(disk, 0), List.of(1L, 4L, 5L), "keys after a restart");
         }
     }
 
-    private static void scans(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void scans(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             long high = 0x8000_0000_0000_0001L;
             write(
                     disk.store(),
@@ -168,19 +168,19 @@ public final class DiskConformance {
         }
     }
 
-    private static void sparse(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void sparse(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             write(disk.store(), put(key(0, 3), "three"), put(key(0, 900), "far"));
             write(disk.store(), put(key(0, 7), "seven"), put(key(0, 3), "three again"));
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             equal(indexes(disk, 0), List.of(3L, 7L, 900L), "keys with gaps");
             equal(disk.store().get(key(0, 3)), text("three again"), "the replaced value");
         }
     }
 
-    private static void groups(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void groups(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             write(disk.store(), put(key(1, 1), "one"), put(key(2, 1), "two"), put(key(-1, 1), "last"));
             write(disk.store(), new Change.DeleteRange(key(1, 0), key(1, -1L)));
             equal(indexes(disk, 1), List.of(), "the group that was emptied");
@@ -189,37 +189,37 @@ public final class DiskConformance {
         }
     }
 
-    private static void longRanges(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void longRanges(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             Change[] many = new Change[2_000];
             Arrays.setAll(many, i -> put(key(0, i + 1), "v" + i));
             write(disk.store(), many);
             write(disk.store(), new Change.DeleteRange(key(0, 1), key(0, 1_990)));
             write(disk.store(), put(key(0, 100), "back"));
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             List<Long> left = indexes(disk, 0);
             equal(left.size(), 12, "records left");
             equal(left.get(0), 100L, "a record put back into a deleted range");
         }
     }
 
-    private static void large(Place place) throws Exception {
+    private static void large(Location location) throws Exception {
         byte[] value = new byte[1 << 20];
         for (int i = 0; i < value.length; i++) {
             value[i] = (byte) (i * 31 + (i >> 8));
         }
         Bytes expected = Bytes.wrap(value);
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             write(disk.store(), new Change.Put(key(0, 1), expected), new Change.Put(key(0, 2), expected));
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             equal(expected.equals(disk.store().get(key(0, 2))), true, "a megabyte is read as it was written");
         }
     }
 
-    private static void counts(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void counts(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             long before = disk.store().syncs();
             write(disk.store(), put(key(0, 1), "v"));
             write(disk.store(), put(key(0, 2), "v"), put(key(0, 3), "v"));
@@ -227,8 +227,8 @@ public final class DiskConformance {
         }
     }
 
-    private static void closed(Place place) throws Exception {
-        Disk disk = place.open();
+    private static void closed(Location location) throws Exception {
+        Disk disk = location.open();
         KeyValueStore store = disk.store();
         write(store, put(key(0, 1), "v"));
         disk.close();
@@ -249,15 +249,15 @@ public final class DiskConformance {
         synced.await("the sync");
     }
 
-    private static void emptySlots(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void emptySlots(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             equal(disk.slots(0).read(0), filled(0), "slot 0");
             equal(disk.slots(0).read(1), filled(0), "slot 1");
         }
     }
 
-    private static void twoSlots(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void twoSlots(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             SlotFile slots = disk.slots(0);
             slots.write(0, filled(7));
             slots.write(1, filled(8));
@@ -266,14 +266,14 @@ public final class DiskConformance {
             sync(slots);
             equal(slots.read(0), filled(9), "the slot written last");
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             equal(disk.slots(0).read(0), filled(9), "slot 0 after a restart");
             equal(disk.slots(0).read(1), filled(8), "slot 1 after a restart");
         }
     }
 
-    private static void slotsPerGroup(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void slotsPerGroup(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             disk.slots(1).write(0, filled(1));
             disk.slots(2).write(0, filled(2));
             sync(disk.slots(1));
@@ -283,8 +283,8 @@ public final class DiskConformance {
         }
     }
 
-    private static void slotLength(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void slotLength(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             refused(() -> disk.slots(0).write(0, text("short")), "a short slot");
         }
     }

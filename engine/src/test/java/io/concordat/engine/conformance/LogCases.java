@@ -11,7 +11,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.engine.conformance.DiskConformance.Case;
-import io.concordat.engine.conformance.DiskConformance.Place;
+import io.concordat.engine.conformance.DiskConformance.Location;
 import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
@@ -100,17 +100,17 @@ final class LogCases {
         return new LogWrite(ioSeq, List.of(RecordOp.Put.of(entry)), hardState, tail(entry));
     }
 
-    private static void unformatted(Place place) throws Exception {
-        try (Disk disk = place.open()) {
+    private static void unformatted(Location location) throws Exception {
+        try (Disk disk = location.open()) {
             OpenedLog opened = open(disk, 0);
             equal(opened.recovery().getClass(), Recovery.StateLoss.class, "recovery");
             equal(opened.tail().index(), 1L, "last index: the genesis entry");
         }
     }
 
-    private static void twoGroups(Place place) throws Exception {
+    private static void twoGroups(Location location) throws Exception {
         LogTail[] tails = new LogTail[2];
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             RecordLog.format(disk, context(0), GENESIS, 1);
             RecordLog.format(disk, context(1), GENESIS, 1);
             OpenedLog[] logs = {open(disk, 0), open(disk, 1)};
@@ -126,7 +126,7 @@ final class LogCases {
             }
             writing.close();
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             for (int group = 0; group < 2; group++) {
                 OpenedLog opened = open(disk, group);
                 equal(opened.recovery(), new Recovery.Intact(), "recovery of group " + group);
@@ -138,9 +138,9 @@ final class LogCases {
         }
     }
 
-    private static void overwritten(Place place) throws Exception {
+    private static void overwritten(Location location) throws Exception {
         LogTail tail;
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             RecordLog.format(disk, context(0), GENESIS, 1);
             OpenedLog opened = open(disk, 0);
             Writing writing = new Writing(disk);
@@ -159,7 +159,7 @@ final class LogCases {
             tail = tail(other);
             writing.close();
         }
-        try (Disk disk = place.open()) {
+        try (Disk disk = location.open()) {
             OpenedLog opened = open(disk, 0);
             equal(opened.recovery(), new Recovery.Intact(), "recovery after a truncation");
             equal(opened.tail(), tail, "tail after a truncation");

@@ -31,7 +31,7 @@ public final class LockDecider implements Decider {
         Map<Object, OwnerHistory> owners = new LinkedHashMap<>();
         for (Operation o : problem.operations()) {
             boolean acquires = o.f().equals("acquire");
-            // A grant whose token is unknown may have any place in the order.
+            // A grant whose token is unknown may have any position in the order.
             boolean unknownToken = mutex.fenced() && acquires && o.completed() && OwnedMutex.token(o) == null;
             if (unknownToken || (!acquires && !o.f().equals("release"))) {
                 return Optional.empty();

@@ -63,8 +63,8 @@ public final class RegisterZones implements Decider {
                 return refuted(certain.get(i - 1), certain.get(i));
             }
         }
-        record Placed(Zone zone, int at) {}
-        List<Placed> placed = new ArrayList<>();
+        record OrderedZone(Zone zone, int at) {}
+        List<OrderedZone> ordered = new ArrayList<>();
         int next = 0;
         for (Zone zone : zones) {
             while (next < certain.size() && certain.get(next).from() <= zone.from()) {
@@ -78,11 +78,11 @@ public final class RegisterZones implements Decider {
                 }
                 at = around.to();
             }
-            placed.add(new Placed(zone, at));
+            ordered.add(new OrderedZone(zone, at));
         }
-        placed.sort(Comparator.comparingInt(Placed::at));
+        ordered.sort(Comparator.comparingInt(OrderedZone::at));
         return new Verdict.Valid(
-                placed.stream().flatMap(p -> p.zone.operations()).toList(), name());
+                ordered.stream().flatMap(p -> p.zone.operations()).toList(), name());
     }
 
     private Verdict refuted(Zone one, Zone other) {

@@ -83,10 +83,10 @@ public final class ViolationPage {
         for (int i = 0; i < attempt.order.size(); i++) {
             out.add(" &rarr; [%s] &rarr; %s", attempt.order.get(i).describe(), attempt.states.get(i + 1));
         }
-        boolean placed = attempt.order.contains(window.culprit());
+        boolean linearized = attempt.order.contains(window.culprit());
         out.add(
                 " &mdash; <span class=\"bad\">stuck%s</span></li>\n",
-                placed ? "" : ": " + window.culprit().describe() + " is impossible here");
+                linearized ? "" : ": " + window.culprit().describe() + " is impossible here");
     }
 
     private void draw() {
@@ -120,7 +120,7 @@ public final class ViolationPage {
         out.add("</svg>\n</div>\n");
     }
 
-    /** Each operation is put as early as its place in the order allows. */
+    /** Each operation is put as early as its position in the order allows. */
     private void line(Attempt attempt, String colour, int shift) {
         StringBuilder points = new StringBuilder();
         int x = LEFT;

@@ -100,7 +100,7 @@ public final class TestedCluster implements AutoCloseable {
                 new NodeProcesses(directory, layout.classPath(), launching),
                 layout.clients());
         for (NodeEntry self : facts.nodes()) {
-            ClusterFile own = made.seen(facts, node -> made.place(self, node, layout.addresses()));
+            ClusterFile own = made.seen(facts, node -> made.seenBy(self, node, layout.addresses()));
             Files.writeString(directory.resolve(node(self.node())).resolve(ClusterFile.NAME), own.write());
         }
         made.spread(layout);
@@ -121,7 +121,7 @@ public final class TestedCluster implements AutoCloseable {
     }
 
     /** How {@code self} finds {@code node}. Of two nodes the smaller one dials, and it dials a link. */
-    private NodeEntry place(NodeEntry self, NodeEntry node, Addresses addresses) throws IOException {
+    private NodeEntry seenBy(NodeEntry self, NodeEntry node, Addresses addresses) throws IOException {
         if (self.node() >= node.node()) {
             return node;
         }
@@ -133,14 +133,14 @@ public final class TestedCluster implements AutoCloseable {
         return new NodeEntry(node.node(), door, port, node.clientPort(), node.publicKey());
     }
 
-    private interface Places {
+    private interface AddressMapping {
         NodeEntry of(NodeEntry node) throws IOException;
     }
 
-    private ClusterFile seen(ClusterFile original, Places places) throws IOException {
+    private ClusterFile seen(ClusterFile original, AddressMapping mapping) throws IOException {
         List<NodeEntry> entries = new ArrayList<>();
         for (NodeEntry node : original.nodes()) {
-            entries.add(places.of(node));
+            entries.add(mapping.of(node));
         }
         return new ClusterFile(
                 original.id(),

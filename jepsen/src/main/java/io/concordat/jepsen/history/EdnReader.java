@@ -245,11 +245,11 @@ public final class EdnReader {
         for (int i = 0; i < length; i++) {
             hash = 31 * hash + token[i];
         }
-        int place = (hash ^ (hash >>> 9)) & (KNOWN_KEYWORDS - 1);
-        Keyword known = keywords[place];
+        int slot = (hash ^ (hash >>> 9)) & (KNOWN_KEYWORDS - 1);
+        Keyword known = keywords[slot];
         if (known == null || !known.name().contentEquals(CharBuffer.wrap(token, 0, length))) {
             known = Keyword.of(word(token()));
-            keywords[place] = known;
+            keywords[slot] = known;
         }
         return known;
     }

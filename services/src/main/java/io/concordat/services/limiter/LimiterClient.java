@@ -65,7 +65,7 @@ public final class LimiterClient {
         return submit(new LimiterRequest.Store(Bytes.utf8(pattern), null)).thenAccept(stored -> {});
     }
 
-    /** Limits and names in use that begin with {@code prefix}; {@code after} is empty, or the last entry's place. */
+    /** Limits and names in use that begin with {@code prefix}; {@code after} is empty, or the last entry's cursor. */
     public CompletableFuture<Listed> list(String prefix, Bytes after) {
         return query(new LimiterRequest.ListLimits(Bytes.utf8(prefix), after)).thenApply(Listed.class::cast);
     }

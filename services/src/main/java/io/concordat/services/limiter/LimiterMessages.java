@@ -194,7 +194,7 @@ public final class LimiterMessages {
             /** A stored limit ({@code used} is false), or the state of a name in use. */
             public record Entry(Bytes name, boolean used, RateLimit limit, long remaining, long resetAfterNanos) {
                 /** What to ask for as {@code after} to continue behind this entry. */
-                public Bytes place() {
+                public Bytes cursor() {
                     return Bytes.concat(new ByteWriter(1).u8(used ? 1 : 0).toBytes(), name);
                 }
             }

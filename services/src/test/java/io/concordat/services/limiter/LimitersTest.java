@@ -143,7 +143,7 @@ class LimitersTest {
         Listed page;
         do {
             page = (Listed) reply(limiters.query(new Query(new ListLimits(Bytes.utf8("a/"), after).encode(), now, 1)));
-            page.entries().forEach(entry -> names.add(entry.place()));
+            page.entries().forEach(entry -> names.add(entry.cursor()));
             after = names.get(names.size() - 1);
         } while (page.more());
         assertThat(names).hasSize(701).doesNotHaveDuplicates();

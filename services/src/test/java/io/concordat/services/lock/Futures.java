@@ -52,7 +52,7 @@ final class Futures {
             }
             List<Wait> queue = new ArrayList<>();
             for (PlainLocks.Waits w : now.queues.get(l)) {
-                // One owner's acquisitions are served together, at the first one's place.
+                // One owner's acquisitions are served together, at the first one's position.
                 if (queue.stream().noneMatch(q -> q.owner == w.owner())) {
                     int most = now.queues.get(l).stream()
                             .filter(o -> o.owner() == w.owner())

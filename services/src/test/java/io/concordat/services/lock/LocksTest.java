@@ -244,7 +244,7 @@ class LocksTest {
     }
 
     @Test
-    void aPlaceOutlivesTheWaiterThatOpenedIt() {
+    void aQueueEntryOutlivesTheWaiterThatOpenedIt() {
         acquire(ALICE, "x", LockNeed.EXCLUSIVE);
         long ticket = ((LockReply.Queued) acquire(BOB, "x", LockNeed.EXCLUSIVE)).ticket();
         acquire(CAROL, "x", LockNeed.EXCLUSIVE);
@@ -270,7 +270,7 @@ class LocksTest {
     }
 
     @Test
-    void oneClientCannotTakeAllPlacesInAQueue() {
+    void oneClientCannotTakeAllQueueEntries() {
         locks = new Locks(new LockLimits(16, 16, 1_000, 1_000, 10, 100, 1 << 10));
         locks.open(state);
         acquire(ALICE, "x", LockNeed.EXCLUSIVE);
@@ -283,7 +283,9 @@ class LocksTest {
         refused(send(BOB, acquire("x", "task-5")), ErrorCode.QUEUE_SHARE);
         assertThat(acquire(CAROL, "x", LockNeed.EXCLUSIVE)).isInstanceOf(LockReply.Queued.class);
         release(ALICE, "x");
-        assertThat(send(BOB, acquire("x", "task-5"))).as("a place is free").isInstanceOf(LockReply.Queued.class);
+        assertThat(send(BOB, acquire("x", "task-5")))
+                .as("a queue entry is free")
+                .isInstanceOf(LockReply.Queued.class);
     }
 
     @Test

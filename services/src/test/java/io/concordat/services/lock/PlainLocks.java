@@ -22,7 +22,8 @@ final class PlainLocks {
         long deadline;
     }
 
-    record Waits(long ticket, long place, int owner, int asker, int permits, long timeToLive, long deadline, long id) {}
+    record Waits(
+            long ticket, long position, int owner, int asker, int permits, long timeToLive, long deadline, long id) {}
 
     /** @param kind G granted, T timed out, O owner gone, L lost */
     record Told(char kind, int session, long ticket, long fence, int levels, long deadline) {}
@@ -102,15 +103,15 @@ final class PlainLocks {
         }
         int ahead = queue.size();
         long ticket = ++counter;
-        long place = queue.stream()
+        long position = queue.stream()
                 .filter(w -> w.owner == owner)
-                .mapToLong(Waits::place)
+                .mapToLong(Waits::position)
                 .findFirst()
                 .orElse(ticket);
         long deadline = timeout < 0 ? NEVER : now + timeout;
-        Waits waits = new Waits(ticket, place, owner, asker, need.permits(), timeToLive, deadline, id);
+        Waits waits = new Waits(ticket, position, owner, asker, need.permits(), timeToLive, deadline, id);
         queue.add(waits);
-        queue.sort(Comparator.comparingLong(Waits::place).thenComparingLong(Waits::ticket));
+        queue.sort(Comparator.comparingLong(Waits::position).thenComparingLong(Waits::ticket));
         if (!new Futures(this).canBeServed(owner)) {
             return new Answer("D", ticket, 0, 0);
         }

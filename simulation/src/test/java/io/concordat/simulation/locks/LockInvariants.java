@@ -100,7 +100,7 @@ final class LockInvariants {
         holds.getOrDefault(lock, new TreeMap<>()).remove(owner);
     }
 
-    /** The owner's next acquisition takes over the place. */
+    /** The owner's next acquisition takes over the queue entry. */
     void left(long ticket) {
         for (List<Wait> queue : queues.values()) {
             for (int i = 0; i < queue.size(); i++) {

@@ -85,7 +85,7 @@ public record BundleResult(
         List<BundleResult> parts = new ArrayList<>();
         ByteWriter part = new ByteWriter(64);
         int first = 0;
-        int place = 0;
+        int offset = 0;
         for (CommandResult command : commands()) {
             int length = command.bytes().length();
             boolean fits = ReplyGroup.RESULT_HEAD + length <= mostBytes;
@@ -93,16 +93,16 @@ public record BundleResult(
                     ? command.bytes()
                     : Bytes.utf8(ErrorCode.REPLY_DROPPED + " the command was executed, but "
                             + tooLarge("its reply", length, mostBytes));
-            if (place > first && part.size() + ReplyGroup.RESULT_HEAD + bytes.length() > mostBytes) {
-                parts.add(part(first, place, part.toBytes()));
+            if (offset > first && part.size() + ReplyGroup.RESULT_HEAD + bytes.length() > mostBytes) {
+                parts.add(part(first, offset, part.toBytes()));
                 part = new ByteWriter(64);
-                first = place;
+                first = offset;
             }
             part.u8(fits && !command.refused() ? ReplyGroup.REPLY : ReplyGroup.REFUSED)
                     .sized(bytes);
-            place++;
+            offset++;
         }
-        parts.add(part(first, place, part.toBytes()));
+        parts.add(part(first, offset, part.toBytes()));
         return parts;
     }
 

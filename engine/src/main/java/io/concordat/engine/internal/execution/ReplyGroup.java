@@ -77,15 +77,15 @@ public final class ReplyGroup {
     }
 
     Bytes hash(long number) {
-        return encoded.slice(4 + place(number) * HASH_LENGTH, HASH_LENGTH);
+        return encoded.slice(4 + offset(number) * HASH_LENGTH, HASH_LENGTH);
     }
 
     /** One result as on the wire: u8 outcome, u32 length, bytes. */
     Bytes result(long number) {
         int[] known = ends == null ? findEnds() : ends;
-        int place = place(number);
-        int from = place == 0 ? 4 + count * HASH_LENGTH : known[place - 1];
-        return encoded.slice(from, known[place] - from);
+        int offset = offset(number);
+        int from = offset == 0 ? 4 + count * HASH_LENGTH : known[offset - 1];
+        return encoded.slice(from, known[offset] - from);
     }
 
     private int[] findEnds() {
@@ -103,7 +103,7 @@ public final class ReplyGroup {
         return found;
     }
 
-    private int place(long number) {
+    private int offset(long number) {
         return (int) (number - firstNumber);
     }
 

@@ -188,8 +188,8 @@ final class Session {
             return numbered(EVENTS, id, number);
         }
 
-        static Bytes ended(long place) {
-            return numbered(ENDED, Bytes.EMPTY, place);
+        static Bytes ended(long sequence) {
+            return numbered(ENDED, Bytes.EMPTY, sequence);
         }
 
         private static Bytes numbered(Bytes prefix, Bytes id, long number) {

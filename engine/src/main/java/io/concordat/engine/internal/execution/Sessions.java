@@ -321,7 +321,7 @@ public final class Sessions {
     static final class EndedSessions {
         private final KeyedState state;
         private final int most;
-        private final TreeMap<Long, Ended> byPlace = new TreeMap<>();
+        private final TreeMap<Long, Ended> bySequence = new TreeMap<>();
         private final TreeSet<Bytes> ids = new TreeSet<>();
         private long leastIndex;
 
@@ -334,7 +334,7 @@ public final class Sessions {
                 ByteReader in = new ByteReader(value);
                 Ended session = new Ended(in.raw(StateKeys.ID_LENGTH).compact(), in.u64());
                 in.end();
-                byPlace.put(key.u64(), session);
+                bySequence.put(key.u64(), session);
                 key.end();
                 ids.add(session.id());
             });
@@ -351,14 +351,14 @@ public final class Sessions {
         }
 
         void add(Bytes id, long openedAt) {
-            long place = byPlace.isEmpty() ? 1 : byPlace.lastKey() + 1;
-            byPlace.put(place, new Ended(id, openedAt));
+            long sequence = bySequence.isEmpty() ? 1 : bySequence.lastKey() + 1;
+            bySequence.put(sequence, new Ended(id, openedAt));
             ids.add(id);
             state.put(
-                    StateKeys.ended(place),
+                    StateKeys.ended(sequence),
                     new ByteWriter(24).raw(id).u64(openedAt).toBytes());
-            while (byPlace.size() > most) {
-                var oldest = byPlace.pollFirstEntry();
+            while (bySequence.size() > most) {
+                var oldest = bySequence.pollFirstEntry();
                 ids.remove(oldest.getValue().id());
                 state.remove(StateKeys.ended(oldest.getKey()));
                 if (oldest.getValue().openedAt() >= leastIndex) {

@@ -47,7 +47,7 @@ public final class LogAudit {
             int group, long firstIndex, LogTail tail, Recovery recovery, @Nullable LogStart start, long boots) {}
 
     /**
-     * Walks the whole log: checksums, places, chain, payload digests, the watermark against it, and, where the protocol
+     * Walks the whole log: checksums, keys, chain, payload digests, the watermark against it, and, where the protocol
      * certifies what it agrees on, every proof.
      *
      * @throws StorageException naming the first damaged record

@@ -120,7 +120,7 @@ final class LogContents {
         if (from == null) {
             return;
         }
-        LogTail held = from.snapshot().id().place();
+        LogTail held = from.snapshot().id().position();
         if (tail.index() < held.index()) {
             terms.clear();
             configurations.clear();
@@ -210,7 +210,7 @@ final class LogContents {
     }
 
     /**
-     * Checks batch records one after the other, in the order of their index: checksum, place, structure, contiguity and
+     * Checks batch records one after the other, in the order of their index: checksum, key, structure, contiguity and
      * the link to the entry before.
      */
     static final class ChainWalk {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * records of one kind are neighbours. Value: CRC32C u32, version u8, group u32, kind u8, index u64, term u64, length
  * u32, hash 32, payload; the checksum covers all that follows it.
  *
- * <p>The value repeats the key, because a disk may return the intact bytes of another place.
+ * <p>The value repeats the key, because a disk may return the intact bytes of another location.
  */
 public final class RecordFormat {
     public static final int VERSION = 1;

@@ -20,16 +20,16 @@ import java.util.List;
  * How far the log was durable at the last sync, stored apart from the log: the log alone cannot tell that its end was
  * lost. Fills one slot of a {@link SlotFile}: magic u32, version u8, state lost and copied u8 (bits 0, 1), cluster 16,
  * group u32, node u32, sequence u64, boot counter u64, term u64, vote u32, last index u64, last term u64, last hash 32,
- * settled boot u64, number of own starts u8 and the incarnation u64 of each, place u64, number of peers u8 and for each
- * node u32, boot counter u64, incarnation u64, signature 64, zeros, and CRC32C u32 in the last four bytes, over the
- * whole slot.
+ * settled boot u64, number of own starts u8 and the incarnation u64 of each, file id u64, number of peers u8 and for
+ * each node u32, boot counter u64, incarnation u64, signature 64, zeros, and CRC32C u32 in the last four bytes, over
+ * the whole slot.
  *
  * @param sequence the later of two intact slots counts
  * @param stateLost the replica has lost its state and has not recovered from its peers yet
  * @param copied the only sign of the loss is that the directory is a copy: an operator may confirm that it is the
  *     newest
- * @param place the slot file's {@link SlotFile#place} while the replica runs: a copy that was made meanwhile lacks what
- *     was promised after it. 0 after a clean stop, when the directory may be moved
+ * @param fileId the slot file's {@link SlotFile#fileId} while the replica runs: a copy that was made meanwhile lacks
+ *     what was promised after it. 0 after a clean stop, when the directory may be moved
  * @param peers the latest start that this replica has seen of each peer: reveals a peer whose disk was rolled back
  */
 public record Watermark(
@@ -40,7 +40,7 @@ public record Watermark(
         LogTail tail,
         boolean stateLost,
         boolean copied,
-        long place,
+        long fileId,
         List<PeerIncarnation> peers) {
     /** As many as fit a slot. In a larger group, a replica that restarts cannot detect the rollback of some peers. */
     static final int MAX_PEERS = 20;
@@ -72,7 +72,7 @@ public record Watermark(
                 .u64(starts.settled())
                 .u8(starts.incarnations().size());
         starts.incarnations().forEach(out::u64);
-        out.u64(place).u8(peers.size());
+        out.u64(fileId).u8(peers.size());
         peers.forEach(peer -> out.u32(peer.node())
                 .u64(peer.start().boot())
                 .u64(peer.start().incarnation())
@@ -99,7 +99,7 @@ public record Watermark(
         long term = in.u64();
         LogTail tail = new LogTail(term, index, new Hash(in.raw(Hash.LENGTH)));
         OwnIncarnations starts = new OwnIncarnations(boots, in.u64(), incarnations(in));
-        long place = in.u64();
+        long fileId = in.u64();
         int count = in.u8();
         if (count > MAX_PEERS) {
             throw new MalformedException("a watermark of " + count + " peers");
@@ -109,7 +109,7 @@ public record Watermark(
             peers.add(new PeerIncarnation(
                     in.u32(), new SignedStart(in.u64(), in.u64(), in.raw(SignedStart.SIGNATURE_LENGTH))));
         }
-        return new Watermark(owner, sequence, starts, hardState, tail, (loss & 1) != 0, (loss & 2) != 0, place, peers);
+        return new Watermark(owner, sequence, starts, hardState, tail, (loss & 1) != 0, (loss & 2) != 0, fileId, peers);
     }
 
     private static List<Long> incarnations(ByteReader in) throws MalformedException {

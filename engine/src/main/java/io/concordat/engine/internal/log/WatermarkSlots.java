@@ -113,7 +113,7 @@ final class WatermarkSlots {
      * the copy was made, and its peers cannot detect that, because there was no start in between.
      */
     boolean copiedWhileRunning() {
-        return found != null && found.place() != 0 && file.place() != 0 && found.place() != file.place();
+        return found != null && found.fileId() != 0 && file.fileId() != 0 && found.fileId() != file.fileId();
     }
 
     /** Whether the only sign of a state loss is that the disk was copied, before this start or an earlier one. */
@@ -185,9 +185,9 @@ final class WatermarkSlots {
     /** Writes the older slot; durable only after {@link #sync}. */
     void write() throws StorageException {
         LogTail shown = missing == null ? tail : missing;
-        long place = closed ? 0 : file.place();
+        long fileId = closed ? 0 : file.fileId();
         Watermark next = new Watermark(
-                owner, ++sequence, starts, hardState, shown, stateLost, copied, place, List.copyOf(peers.values()));
+                owner, ++sequence, starts, hardState, shown, stateLost, copied, fileId, List.copyOf(peers.values()));
         try {
             file.write(nextSlot, next.encode());
         } catch (IOException e) {

@@ -449,7 +449,7 @@ final class Applier {
                     listener::snapshotEnded);
             this.genesis = setup.genesis().withoutClients();
             this.used = setup.protocol().compacts();
-            this.last = restored == null ? LogTail.EMPTY : restored.id().place();
+            this.last = restored == null ? LogTail.EMPTY : restored.id().position();
             this.listener = listener;
         }
 
@@ -498,11 +498,11 @@ final class Applier {
             Membership known = machine.membership();
             writer.take(
                     machine.freeze(),
-                    new Writing.Place(last.term(), last.hash(), known == null ? genesis : known, schedule.pace()));
+                    new Writing.Metadata(last.term(), last.hash(), known == null ? genesis : known, schedule.pace()));
         }
 
         void restored(Manifest from) {
-            last = from.id().place();
+            last = from.id().position();
             schedule.restored(from.pace());
         }
     }

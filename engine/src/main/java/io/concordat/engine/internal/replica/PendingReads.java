@@ -25,7 +25,7 @@ final class PendingReads {
     private List<Read> queue = new ArrayList<>();
     private long lastRound;
 
-    /** One query; {@code share} holds its bytes and its place. */
+    /** One query; {@code share} holds its bytes and its slot. */
     record Read(ClientConnection from, long id, Bytes query, long deadline, ClientShare share) {
         boolean expired(long now) {
             return Arrival.isOver(deadline, now);

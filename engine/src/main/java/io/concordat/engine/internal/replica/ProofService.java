@@ -100,7 +100,7 @@ final class ProofService {
                 context.groupContext(),
                 bundle,
                 asked.number(),
-                Receipt.Place.of(entries.get(0).batch()),
+                Receipt.BatchSummary.of(entries.get(0).batch()),
                 certificates.get(0).payload(),
                 outcome,
                 List.of());

@@ -271,7 +271,7 @@ public record ReplicaContext(
             List<RecordOp> ops = new ArrayList<>(List.of(record(rules, executed)));
             SnapshotMark state = restored;
             if (state != null) {
-                ops.add(new LogStart(state.id().place(), state.membership(), genesisEpoch, state).toRecord());
+                ops.add(new LogStart(state.id().position(), state.membership(), genesisEpoch, state).toRecord());
                 for (RecordKind kind : List.of(RecordKind.BATCH, RecordKind.CERTIFICATE, RecordKind.BODY)) {
                     ops.add(new RecordOp.Delete(kind, log.firstIndex(), executed + 1));
                 }

@@ -49,7 +49,7 @@ public final class SnapshotSchedule {
         return pace;
     }
 
-    /** Another snapshot's state took the place of what was executed here. */
+    /** Another snapshot's state has replaced what was executed here. */
     public void restored(Pace since) {
         pace = since;
     }

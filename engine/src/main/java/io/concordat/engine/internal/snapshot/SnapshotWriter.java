@@ -68,13 +68,13 @@ public final class SnapshotWriter {
         return !busy && !stopped && (urgent || clock.monotonicNanos() - restUntil >= 0);
     }
 
-    /** Begins to write {@code frozen}, the state after the entry of {@code place}. By one thread at a time. */
-    public void take(FrozenGroup frozen, Writing.Place place) {
+    /** Begins to write {@code frozen}, the state after the entry of {@code metadata}. By one thread at a time. */
+    public void take(FrozenGroup frozen, Writing.Metadata metadata) {
         if (ready(true)) {
             busy = true;
             replaced = false;
             long began = clock.monotonicNanos();
-            Writing writing = new Writing(store.draft(), frozen, place);
+            Writing writing = new Writing(store.draft(), frozen, metadata);
             pool.execute(() -> step(writing, frozen.index(), began));
         }
     }
@@ -212,7 +212,7 @@ public final class SnapshotWriter {
 
         private final SnapshotStore.Draft draft;
         private final FrozenGroup frozen;
-        private final Place place;
+        private final Metadata metadata;
         private final List<Chunk> chunks = new ArrayList<>();
         private final ChunkCutter cutter = new ChunkCutter(this::take);
         private int bucketsPerSection;
@@ -221,12 +221,12 @@ public final class SnapshotWriter {
         private @Nullable BucketDigests buckets;
 
         /** The last entry that a state contains; {@code pace}: what was executed since the last due snapshot. */
-        public record Place(long term, Hash hash, Membership membership, Pace pace) {}
+        public record Metadata(long term, Hash hash, Membership membership, Pace pace) {}
 
-        Writing(SnapshotStore.Draft draft, FrozenGroup frozen, Place place) {
+        Writing(SnapshotStore.Draft draft, FrozenGroup frozen, Metadata metadata) {
             this.draft = draft;
             this.frozen = frozen;
-            this.place = place;
+            this.metadata = metadata;
         }
 
         /** Does the next piece of work; returns the manifest when all is written and durable, null before. */
@@ -275,11 +275,11 @@ public final class SnapshotWriter {
             }
             Manifest manifest = new Manifest(
                     frozen.index(),
-                    place.term(),
-                    place.hash(),
-                    place.membership(),
+                    metadata.term(),
+                    metadata.hash(),
+                    metadata.membership(),
                     frozen.effectiveNanos(),
-                    place.pace(),
+                    metadata.pace(),
                     digests,
                     digest,
                     bucketsPerSection,

@@ -335,12 +335,12 @@ class RecoveryTest {
 
         OpenedLog next = LogFixture.open(disk, 0);
 
-        assertThat(next.tail()).isEqualTo(snapshot.id().place());
+        assertThat(next.tail()).isEqualTo(snapshot.id().position());
         assertThat(next.firstIndex()).isEqualTo(5);
         assertThat(next.recovery()).isInstanceOf(Recovery.ShortLog.class);
         // Opened once more, nothing of the torn log is left.
         OpenedLog again = LogFixture.open(disk, 0);
-        assertThat(again.tail()).isEqualTo(snapshot.id().place());
+        assertThat(again.tail()).isEqualTo(snapshot.id().position());
         assertThat(again.log().read(1, 9, 1 << 20)).isEmpty();
     }
 
@@ -362,7 +362,7 @@ class RecoveryTest {
     private static LogStart mark(LogEntry last) {
         SnapshotId id = new SnapshotId(last.index(), last.term(), last.hash(), Hash.ZERO, Hash.ZERO, 1, 1);
         Membership members = LogFixture.GENESIS;
-        return new LogStart(id.place(), members, 1, new SnapshotMark(id, members, 7));
+        return new LogStart(id.position(), members, 1, new SnapshotMark(id, members, 7));
     }
 
     private void cut(long from, long to) {

@@ -18,7 +18,7 @@ import java.util.function.IntSupplier;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 
-/** Small requests of one client must not take much memory of a node, or the places of other clients. */
+/** Small requests of one client must not take much memory of a node, or the capacity of other clients. */
 class ClientFootprintTest extends ClientTraffic {
     private static final Bundle LARGE = Bundle.query(ContractNode.identity(CLIENT), Bytes.utf8("large"), CLIENT::sign);
 
@@ -102,7 +102,7 @@ class ClientFootprintTest extends ClientTraffic {
     }
 
     @Test
-    void oneKeyDoesNotTakeAllPlacesForProofs() throws Exception {
+    void oneKeyDoesNotTakeAllCapacityForProofs() throws Exception {
         Frame request = ProofFrames.question(0, new ProofFrames.Question.EvidenceFrom(1, 0));
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 100; i++) {

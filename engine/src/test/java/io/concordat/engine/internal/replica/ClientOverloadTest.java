@@ -55,7 +55,7 @@ class ClientOverloadTest extends ClientTraffic {
         assertThat(status().get(0).getStateHash().isEmpty()).isFalse();
     }
 
-    /** Each session once kept its place until the connection was closed, and a long-lived client was locked out. */
+    /** Each session once kept its slot until the connection was closed, and a long-lived client was locked out. */
     @Test
     void aClientMayOpenAnyNumberOfSessionsOneAfterTheOther() throws Exception {
         restart(limits(1 << 20, 1 << 20, 4));
@@ -78,7 +78,7 @@ class ClientOverloadTest extends ClientTraffic {
 
     /** A session that moves to another connection must not count as room on the first one. */
     @Test
-    void aClientWithTwoConnectionsDoesNotTakeThePlacesOfOthers() throws Exception {
+    void aClientWithTwoConnectionsDoesNotTakeTheCapacityOfOthers() throws Exception {
         restart(limits(1 << 20, 1 << 20, 4));
         lead();
         FakeClient second = new FakeClient(CLIENT);

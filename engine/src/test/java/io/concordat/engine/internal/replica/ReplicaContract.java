@@ -35,7 +35,7 @@ public abstract class ReplicaContract {
     private ContractNode.Stage stage;
     private ContractNode node;
 
-    /** A fresh place for one node to run in. */
+    /** A fresh environment for one node to run in. */
     protected abstract ContractNode.Stage stage();
 
     @BeforeEach

@@ -263,6 +263,6 @@ class SnapshotReplicaTest {
         SoleProtocol.Order again = new SoleProtocol.Order(Long.MAX_VALUE, newest.id());
         stop(start(2, empty.reopen(), again));
         assertThat(Objects.requireNonNull(again.start).snapshot()).isEqualTo(newest);
-        assertThat(again.start.tail()).isEqualTo(newest.id().place());
+        assertThat(again.start.tail()).isEqualTo(newest.id().position());
     }
 }

@@ -150,7 +150,7 @@ final class SoleProtocol implements Protocol {
     private void ready(SnapshotMark mark, Effects out) {
         boolean install = mark.id().equals(order.wanted);
         LogTail begin =
-                install || marks.isEmpty() ? mark.id().place() : last().id().place();
+                install || marks.isEmpty() ? mark.id().position() : last().id().position();
         List<RecordOp> ops = new ArrayList<>();
         if (install) {
             tail = begin;

@@ -242,10 +242,10 @@ class SnapshotStoreTest {
         List<Event> reported = new ArrayList<>();
         SnapshotWriter taking =
                 new SnapshotWriter(SnapshotStore.open(disk), Runnable::run, loop, loop, Settings.NONE, reported::add);
-        Writing.Place place = new Writing.Place(1, Hash.ZERO, States.MEMBERS, Pace.NONE);
+        Writing.Metadata metadata = new Writing.Metadata(1, Hash.ZERO, States.MEMBERS, Pace.NONE);
 
         disk.room(3 << 20);
-        taking.take(new FrozenGroup(10, 0, state.freeze(), null), place);
+        taking.take(new FrozenGroup(10, 0, state.freeze(), null), metadata);
         while (reported.isEmpty()) {
             loop.advance(SECOND);
         }
@@ -253,7 +253,7 @@ class SnapshotStoreTest {
         assertThat(folder.list()).isEmpty();
 
         disk.room(Long.MAX_VALUE);
-        taking.take(new FrozenGroup(20, 0, state.freeze(), null), place);
+        taking.take(new FrozenGroup(20, 0, state.freeze(), null), metadata);
         while (reported.size() < 2) {
             loop.advance(SECOND);
         }

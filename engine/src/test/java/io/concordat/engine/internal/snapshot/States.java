@@ -53,7 +53,7 @@ final class States {
     static Writing writing(SnapshotStore store, long index, MerkleState state, @Nullable Frozen own) {
         FrozenGroup frozen = new FrozenGroup(index, 0, state.freeze(), own);
         Hash hash = Hash.of(Bytes.utf8("entry " + index));
-        return new Writing(store.draft(), frozen, new Writing.Place(3, hash, MEMBERS, new Pace(0, 0)));
+        return new Writing(store.draft(), frozen, new Writing.Metadata(3, hash, MEMBERS, new Pace(0, 0)));
     }
 
     static Manifest write(SnapshotStore store, long index, MerkleState state, @Nullable Frozen own) throws IOException {

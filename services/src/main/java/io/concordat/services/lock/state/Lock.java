@@ -123,7 +123,7 @@ final class Lock {
     }
 
     /**
-     * The place of one owner in the queue of one lock. All its acquisitions that wait there share it and are granted
+     * The entry of one owner in the queue of one lock. All its acquisitions that wait there share it and are granted
      * together. The entry remains when the acquisition that opened it leaves. Otherwise the others would fall behind
      * owners that wait for them, which is a deadlock without an arrival.
      */

@@ -181,7 +181,7 @@ final class LockScheduler {
                 || entry != null && entry.waiters.size() >= limits.levels()) {
             return ErrorCode.BUSY;
         }
-        // One client gets half of the places at most, and half of what others have left.
+        // One client gets half of the queue entries at most, and half of what others have left.
         int own = table.waitsOf(context.clientKey());
         boolean share = own + waiting < limits.waiters() && own + lock.waiting < limits.waitersPerLock();
         return share ? null : ErrorCode.QUEUE_SHARE;

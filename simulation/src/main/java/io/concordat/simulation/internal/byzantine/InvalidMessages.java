@@ -52,20 +52,20 @@ final class InvalidMessages {
             }
         }
 
-        private static @Nullable Message forged(Message message, int place) {
+        private static @Nullable Message forged(Message message, int offset) {
             if (message instanceof Vote m) {
-                return new Vote(forged(m.statement(), place));
+                return new Vote(forged(m.statement(), offset));
             } else if (message instanceof PrePrepare m) {
-                return new PrePrepare(forged(m.statement(), place), m.batch());
+                return new PrePrepare(forged(m.statement(), offset), m.batch());
             } else if (message instanceof Checkpoint m) {
-                return new Checkpoint(forged(m.statement(), place), m.chain(), m.root(), m.bytes());
+                return new Checkpoint(forged(m.statement(), offset), m.chain(), m.root(), m.bytes());
             }
             return null;
         }
 
-        private static Statement forged(Statement s, int place) {
+        private static Statement forged(Statement s, int offset) {
             byte[] bits = s.signature().toArray();
-            bits[place] ^= 4;
+            bits[offset] ^= 4;
             return new Statement(s.phase(), s.view(), s.index(), s.digest(), s.signer(), Bytes.wrap(bits));
         }
     }

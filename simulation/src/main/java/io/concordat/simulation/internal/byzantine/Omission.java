@@ -115,8 +115,8 @@ final class Omission {
             if (first < 0) {
                 first = replica.below(others.size());
             }
-            int place = Math.floorMod(others.indexOf(send.to()) - first, others.size());
-            if (place < replica.signer.faults()) {
+            int position = Math.floorMod(others.indexOf(send.to()) - first, others.size());
+            if (position < replica.signer.faults()) {
                 replica.deviated();
             } else {
                 replica.pass(send);

@@ -176,16 +176,16 @@ final class DiskContents {
     static final class SlotContents {
         private final Version[] seen = {Version.ZEROS, Version.ZEROS};
         private final Version[] durable = {Version.ZEROS, Version.ZEROS};
-        private final long place;
+        private final long fileId;
         private long writes;
 
-        /** {@code place}: as {@link SlotFile#place} reports it. */
-        SlotContents(long place) {
-            this.place = place;
+        /** {@code fileId}: as {@link SlotFile#fileId} reports it. */
+        SlotContents(long fileId) {
+            this.fileId = fileId;
         }
 
-        long place() {
-            return place;
+        long fileId() {
+            return fileId;
         }
 
         /** {@code order} counts the writes: a late sync must not replace a newer version by an older one. */

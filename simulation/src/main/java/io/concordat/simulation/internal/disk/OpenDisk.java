@@ -217,8 +217,8 @@ public final class OpenDisk implements Disk {
         }
 
         @Override
-        public long place() {
-            return contents.place();
+        public long fileId() {
+            return contents.fileId();
         }
 
         @Override

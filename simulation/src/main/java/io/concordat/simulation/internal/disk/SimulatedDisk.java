@@ -31,7 +31,7 @@ public final class SimulatedDisk {
     private final DiskFaults faults = new DiskFaults();
     private final TreeMap<Integer, SlotContents> slots = new TreeMap<>();
     private final TreeMap<Integer, InMemoryFolder> folders = new TreeMap<>();
-    private long places;
+    private long lastFileId;
     private int powerCycle;
     private boolean corrupt;
     private long lastSync;
@@ -131,7 +131,7 @@ public final class SimulatedDisk {
     /**
      * Replaces everything by a backup, while no process has the disk open.
      *
-     * @param byFile copied file by file, which gives the slots another place; else block by block
+     * @param byFile copied file by file, which gives the slots another file id; else block by block
      */
     public void restore(Image image, boolean byFile) {
         powerCycle++;
@@ -163,7 +163,7 @@ public final class SimulatedDisk {
     }
 
     SlotContents slots(int group) {
-        return slots.computeIfAbsent(group, g -> new SlotContents(++places));
+        return slots.computeIfAbsent(group, g -> new SlotContents(++lastFileId));
     }
 
     InMemoryFolder folder(int group) {

@@ -5,7 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.simulation.Workload;
-import io.concordat.simulation.internal.invariants.ExecutionInvariants.Place;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class ClientInvariants {
     private long modelled = -1;
     private long answered;
     // Only looked up: the order of a hash table cannot influence a run.
-    private final Map<Long, Long> places = new HashMap<>();
+    private final Map<Long, Long> positions = new HashMap<>();
     private final Set<Long> refused = new HashSet<>();
     private final TreeMap<Bytes, List<Emitted>> emitted = new TreeMap<>();
     private final TreeMap<Integer, TreeMap<Bytes, Integer>> emittedBy = new TreeMap<>();
@@ -51,15 +51,15 @@ public final class ClientInvariants {
         this.model = model;
     }
 
-    /** A replica has executed a command. The model gets each place once and must give the same reply. */
-    public void replied(Place place, Bytes command, Bytes reply) {
-        if (place.order() <= modelled) {
+    /** A replica has executed a command. The model gets each position once and must give the same reply. */
+    public void replied(CommandPosition position, Bytes command, Bytes reply) {
+        if (position.order() <= modelled) {
             return;
         }
-        modelled = place.order();
+        modelled = position.order();
         compare(
                 "reply-equals-replay",
-                () -> "command " + command + " at " + place,
+                () -> "command " + command + " at " + position,
                 reply,
                 () -> model.reply(modelled, command, reply));
     }
@@ -70,7 +70,7 @@ public final class ClientInvariants {
                 "read-equals-replay",
                 () -> "query " + query + " at " + index,
                 answer,
-                () -> model.answer(Place.afterBatch(index), query, answer));
+                () -> model.answer(CommandPosition.afterBatch(index), query, answer));
     }
 
     /** The model belongs to the user: what it throws is a violation too. */
@@ -95,38 +95,39 @@ public final class ClientInvariants {
      * Linearizability (Herlihy and Wing 1990), with the committed order as the witness: an operation comes after every
      * operation that was answered before it began.
      *
-     * @param order of the command, or {@link Place#afterBatch} for a read
+     * @param order of the command, or {@link CommandPosition#afterBatch} for a read
      */
     public void answered(Supplier<String> what, long begun, long order, boolean reads) {
         checks.require(
                 order > begun || (reads && order == begun),
                 "real-time-order",
-                () -> what.get() + " took place at " + Place.text(order) + ", but an operation at " + Place.text(begun)
-                        + " had been answered before it began");
+                () -> what.get() + " took place at " + CommandPosition.text(order) + ", but an operation at "
+                        + CommandPosition.text(begun) + " had been answered before it began");
         answered = Math.max(answered, order);
     }
 
     /** What a client submits once runs at most once, whatever the client library does to deliver it. */
-    public void ran(long command, Place place) {
-        Long before = places.putIfAbsent(command, place.order());
+    public void ran(long command, CommandPosition position) {
+        Long before = positions.putIfAbsent(command, position.order());
         checks.require(
-                before == null || before == place.order(),
+                before == null || before == position.order(),
                 "submitted-once-runs-once",
-                () -> "command " + command + " ran at " + Place.text(before == null ? 0 : before) + " and at " + place);
+                () -> "command " + command + " ran at " + CommandPosition.text(before == null ? 0 : before) + " and at "
+                        + position);
         checks.require(
                 !refused.contains(command),
                 "refused-never-runs",
-                () -> "command " + command + " was refused and runs at " + place);
+                () -> "command " + command + " was refused and runs at " + position);
     }
 
     /** A refused command never runs. */
     public void refused(long command) {
         refused.add(command);
-        Long place = places.get(command);
+        Long position = positions.get(command);
         checks.require(
-                place == null,
+                position == null,
                 "refused-never-runs",
-                () -> "command " + command + " ran at " + place + " and is refused");
+                () -> "command " + command + " ran at " + position + " and is refused");
     }
 
     /** A client that asks for little is served soon, however other clients behave. */
@@ -232,14 +233,14 @@ public final class ClientInvariants {
      * before or after the snapshot, so there the first equal event counts.
      */
     private static int first(List<Emitted> all, Bytes event, long since) {
-        int place = 0;
-        while (place < all.size()
-                && (all.get(place).clusterNanos() < since
-                        || (all.get(place).clusterNanos() == since
-                                && !all.get(place).event().equals(event)))) {
-            place++;
+        int position = 0;
+        while (position < all.size()
+                && (all.get(position).clusterNanos() < since
+                        || (all.get(position).clusterNanos() == since
+                                && !all.get(position).event().equals(event)))) {
+            position++;
         }
-        return place;
+        return position;
     }
 
     /** A session receives its events as 1, 2, 3 …, each once, in the order in which they were emitted. */

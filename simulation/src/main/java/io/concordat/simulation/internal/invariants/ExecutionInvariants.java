@@ -154,8 +154,8 @@ public final class ExecutionInvariants {
     public void opened(int node, long index) {
         clusterTimes.put(node, 0L);
         Map<Bytes, Long> last = new HashMap<>();
-        numberIndexes.forEach((session, indexes) -> indexes.forEach((number, place) -> {
-            if (place <= index) {
+        numberIndexes.forEach((session, indexes) -> indexes.forEach((number, position) -> {
+            if (position <= index) {
                 last.merge(session, number, Math::max);
             }
         }));
@@ -200,33 +200,34 @@ public final class ExecutionInvariants {
                 number == (before == null ? 0 : before) + 1,
                 "exactly-once",
                 () -> "node " + node + " runs number " + number + " of session " + session + " after " + before);
-        Long place =
+        Long position =
                 numberIndexes.computeIfAbsent(session, s -> new HashMap<>()).putIfAbsent(number, index);
         checks.require(
-                place == null || place == index,
+                position == null || position == index,
                 "exactly-once",
-                () -> "number " + number + " of session " + session + " ran at index " + place + ", on node " + node
+                () -> "number " + number + " of session " + session + " ran at index " + position + ", on node " + node
                         + " at " + index);
     }
 
-    /** All replicas find the same command and cluster time at a place and compute the same result. */
-    public void result(int node, Place place, Bytes command, long clusterNanos, Bytes result) {
-        while (results.size() <= place.index()) {
+    /** All replicas find the same command and cluster time at a position and compute the same result. */
+    public void result(int node, CommandPosition position, Bytes command, long clusterNanos, Bytes result) {
+        while (results.size() <= position.index()) {
             results.add(new ArrayList<>(1));
         }
-        List<Executed> here = results.get((int) place.index());
+        List<Executed> here = results.get((int) position.index());
         Executed executed = new Executed(command, clusterNanos, result, node);
-        if (place.position() == here.size()) {
+        if (position.offset() == here.size()) {
             here.add(executed);
         }
-        Executed known = place.position() < here.size() ? here.get(place.position()) : null;
+        Executed known = position.offset() < here.size() ? here.get(position.offset()) : null;
         checks.require(
                 known != null
                         && known.clusterNanos == clusterNanos
                         && known.command.equals(command)
                         && known.result.equals(result),
                 "equal-execution",
-                () -> "command " + place.position() + " of entry " + place.index() + ": " + describe(known) + ", but "
+                () -> "command " + position.offset() + " of entry " + position.index() + ": " + describe(known)
+                        + ", but "
                         + (known != null && known.node == node ? "after a restart " : "") + describe(executed)
                         + ". Is the state machine deterministic, and is all its state in KeyedState?");
     }
@@ -238,20 +239,21 @@ public final class ExecutionInvariants {
                         + one.clusterNanos;
     }
 
-    /** The result of the command at a place; null when no replica has executed it. */
-    public @Nullable Bytes resultAt(Place place) {
-        List<Executed> here =
-                place.index() >= 0 && place.index() < results.size() ? results.get((int) place.index()) : List.of();
-        return place.position() >= 0 && place.position() < here.size() ? here.get(place.position()).result : null;
+    /** The result of the command at a position; null when no replica has executed it. */
+    public @Nullable Bytes resultAt(CommandPosition position) {
+        List<Executed> here = position.index() >= 0 && position.index() < results.size()
+                ? results.get((int) position.index())
+                : List.of();
+        return position.offset() >= 0 && position.offset() < here.size() ? here.get(position.offset()).result : null;
     }
 
     /** Where a command is in the committed order: the index of its batch and its position there, from 0. */
-    public record Place(long index, int position) {
+    public record CommandPosition(long index, int offset) {
         private static final int POSITION_BITS = 20;
 
-        /** Places in one number that grows with the committed order. */
+        /** The position as one number that grows with the committed order. */
         public long order() {
-            return (index << POSITION_BITS) + position;
+            return (index << POSITION_BITS) + offset;
         }
 
         /** A read comes after all commands of the batch that it saw. */
@@ -265,7 +267,7 @@ public final class ExecutionInvariants {
 
         @Override
         public String toString() {
-            return index + "/" + position;
+            return index + "/" + offset;
         }
     }
 }

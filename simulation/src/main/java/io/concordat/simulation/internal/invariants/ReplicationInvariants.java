@@ -184,7 +184,7 @@ public final class ReplicationInvariants {
      */
     public void logStarts(int node, LogStart start, LogWrite write, boolean leads, long applied) {
         boolean replacing = write.tail() != null;
-        LogTail snapshot = start.snapshot().id().place();
+        LogTail snapshot = start.snapshot().id().position();
         String flaw = promises.unproved(start, write);
         checks.require(
                 flaw == null,
@@ -209,12 +209,12 @@ public final class ReplicationInvariants {
                 () -> "node " + node + " marks a snapshot at " + snapshot.index() + " after one at " + before);
     }
 
-    private void requireCommitted(int node, LogTail place) {
-        Hash known = committed.hashAt(place.index());
+    private void requireCommitted(int node, LogTail position) {
+        Hash known = committed.hashAt(position.index());
         checks.require(
-                place.index() == 0 || place.hash().equals(known),
+                position.index() == 0 || position.hash().equals(known),
                 "compacted-is-committed",
-                () -> "node " + node + " uses a snapshot of " + place + ", committed there is " + known);
+                () -> "node " + node + " uses a snapshot of " + position + ", committed there is " + known);
     }
 
     /** An incarnation starts with this snapshot, 0 for none. It may be an older one if the newest is damaged. */

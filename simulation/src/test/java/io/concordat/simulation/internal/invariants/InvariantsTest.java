@@ -16,7 +16,7 @@ import io.concordat.simulation.Signatures;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
-import io.concordat.simulation.internal.invariants.ExecutionInvariants.Place;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants.ClientKeys;
 import io.concordat.transport.Transport.Lane;
 import java.util.List;
@@ -28,7 +28,7 @@ class InvariantsTest {
     private static final Bytes SESSION = Bytes.utf8("session-sixteen!");
     private static final Hash A = Hash.of(Bytes.utf8("a"));
     private static final Hash B = Hash.of(Bytes.utf8("b"));
-    private static final Place FIRST = new Place(5, 0);
+    private static final CommandPosition FIRST = new CommandPosition(5, 0);
     private static final Signer CLIENT = Signatures.HASHES.signer(8);
     private static final long SECOND = 1_000_000_000;
 
@@ -350,7 +350,7 @@ class InvariantsTest {
         clients.ran(77, FIRST);
         clients.ran(77, FIRST);
         kept();
-        clients.ran(77, new Place(6, 0));
+        clients.ran(77, new CommandPosition(6, 0));
         broken("submitted-once-runs-once");
     }
 
@@ -380,17 +380,17 @@ class InvariantsTest {
     void aStaleRead() {
         long before = clients.begins();
         clients.answered(() -> "write", before, FIRST.order(), false);
-        clients.answered(() -> "concurrent read", before, Place.afterBatch(4), true);
-        clients.answered(() -> "later read", clients.begins(), Place.afterBatch(5), true);
+        clients.answered(() -> "concurrent read", before, CommandPosition.afterBatch(4), true);
+        clients.answered(() -> "later read", clients.begins(), CommandPosition.afterBatch(5), true);
         kept();
-        clients.answered(() -> "stale read", clients.begins(), Place.afterBatch(4), true);
+        clients.answered(() -> "stale read", clients.begins(), CommandPosition.afterBatch(4), true);
         broken("real-time-order");
     }
 
     @Test
     void aWriteThatTakesPlaceBeforeItBegins() {
-        clients.answered(() -> "read", clients.begins(), Place.afterBatch(5), true);
-        clients.answered(() -> "write", clients.begins(), new Place(5, 3).order(), false);
+        clients.answered(() -> "read", clients.begins(), CommandPosition.afterBatch(5), true);
+        clients.answered(() -> "write", clients.begins(), new CommandPosition(5, 3).order(), false);
         broken("real-time-order");
     }
 
@@ -417,7 +417,7 @@ class InvariantsTest {
         clients.replied(FIRST, Bytes.utf8("x"), Bytes.utf8("x"));
         clients.read(5, Bytes.utf8("q"), Bytes.utf8("q"));
         kept();
-        clients.replied(new Place(6, 0), Bytes.utf8("x"), Bytes.utf8("y"));
+        clients.replied(new CommandPosition(6, 0), Bytes.utf8("x"), Bytes.utf8("y"));
         broken("reply-equals-replay");
     }
 
@@ -430,12 +430,12 @@ class InvariantsTest {
     /** Every command and every query is its own result. */
     private static final class Echo implements Workload.Model {
         @Override
-        public Bytes reply(long place, Bytes command, Bytes replied) {
+        public Bytes reply(long position, Bytes command, Bytes replied) {
             return command;
         }
 
         @Override
-        public Bytes answer(long place, Bytes query, Bytes answered) {
+        public Bytes answer(long position, Bytes query, Bytes answered) {
             return query;
         }
     }

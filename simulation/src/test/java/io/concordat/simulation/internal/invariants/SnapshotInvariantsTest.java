@@ -48,7 +48,7 @@ class SnapshotInvariantsTest {
         return Hash.of(Bytes.utf8("entry " + index));
     }
 
-    private static LogTail place(long index) {
+    private static LogTail position(long index) {
         return new LogTail(1, index, entry(index));
     }
 
@@ -77,11 +77,11 @@ class SnapshotInvariantsTest {
 
     @Test
     void snapshotsOfTheCommittedHistoryReplaceEntries() {
-        marks(LogTail.EMPTY, place(4), 5);
-        marks(place(3), place(6), 6);
-        installs(place(9), false, 6);
+        marks(LogTail.EMPTY, position(4), 5);
+        marks(position(3), position(6), 6);
+        installs(position(9), false, 6);
         replication.startedFrom(1, 6);
-        installs(place(9), false, 8);
+        installs(position(9), false, 8);
         assertThat(checks.violations()).isEmpty();
         assertThat(checks.count()).isPositive();
     }
@@ -94,44 +94,44 @@ class SnapshotInvariantsTest {
 
     @Test
     void aSnapshotOfAnUncommittedEntry() {
-        marks(place(10), place(11), 11);
+        marks(position(10), position(11), 11);
         broken("compacted-is-committed");
     }
 
     @Test
     void aLogThatStartsInAnotherHistory() {
-        marks(new LogTail(1, 3, OTHER), place(4), 4);
+        marks(new LogTail(1, 3, OTHER), position(4), 4);
         broken("compacted-is-committed");
     }
 
     @Test
     void aSnapshotOfAnEntryThatWasNotExecuted() {
-        marks(LogTail.EMPTY, place(6), 5);
+        marks(LogTail.EMPTY, position(6), 5);
         broken("compacted-is-committed");
     }
 
     @Test
     void aLeaderThatReplacesItsLog() {
-        installs(place(9), true, 6);
+        installs(position(9), true, 6);
         broken("install-goes-forward");
     }
 
     @Test
     void anInstalledSnapshotOlderThanTheState() {
-        installs(place(6), false, 6);
+        installs(position(6), false, 6);
         broken("install-goes-forward");
     }
 
     @Test
     void aMarkThatGoesBack() {
-        marks(LogTail.EMPTY, place(6), 8);
-        marks(LogTail.EMPTY, place(4), 8);
+        marks(LogTail.EMPTY, position(6), 8);
+        marks(LogTail.EMPTY, position(4), 8);
         broken("snapshots-go-forward");
     }
 
     @Test
     void aPbftSnapshotWithoutTheSignaturesOfAQuorum() {
-        LogStart start = start(place(4), place(4), ROOT);
+        LogStart start = start(position(4), position(4), ROOT);
         historyOfTen(new PbftFactory()).logStarts(1, start, write(start, null), false, 4);
         broken("snapshot-is-proved");
     }
@@ -139,7 +139,7 @@ class SnapshotInvariantsTest {
     @Test
     void snapshotsOfDifferentStatesAtOneIndex() {
         for (int node = 1; node <= 2; node++) {
-            LogStart start = start(place(4), place(4), node == 1 ? ROOT : OTHER);
+            LogStart start = start(position(4), position(4), node == 1 ? ROOT : OTHER);
             replication.logStarts(node, start, write(start, null), false, 4);
         }
         broken("equal-roots");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damage is not only found but named: which file, where, which record. */
-class DamagedPlacesTest {
+class DamageLocationTest {
     @TempDir
     private Path temporary;
 
