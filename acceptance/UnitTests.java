@@ -44,8 +44,8 @@ final class UnitTests implements TestExecutionListener {
         if (args.length == 0) {
             BufferedReader jobs = new BufferedReader(new InputStreamReader(System.in));
             for (String job = jobs.readLine(); job != null; job = jobs.readLine()) {
-                List<String> words = List.of(job.split(" "));
-                System.out.println(words.get(0) + " " + namesakes(words));
+                List<String> fields = List.of(job.split(" "));
+                System.out.println(fields.get(0) + " " + runNamedTests(fields));
                 System.out.flush();
             }
             System.exit(0);
@@ -57,9 +57,9 @@ final class UnitTests implements TestExecutionListener {
         System.exit(tests.passed > 0 ? 0 : 1);
     }
 
-    private static String namesakes(List<String> words) throws IOException, InterruptedException {
+    private static String runNamedTests(List<String> fields) throws IOException, InterruptedException {
         UnitTests tests = new UnitTests(false);
-        URL[] planted = Stream.of(words.get(1).split(":"))
+        URL[] planted = Stream.of(fields.get(1).split(":"))
                 .map(path -> {
                     try {
                         return Path.of(path).toUri().toURL();
@@ -70,10 +70,10 @@ final class UnitTests implements TestExecutionListener {
                 .toArray(URL[]::new);
         try (URLClassLoader loader = new URLClassLoader(planted)) {
             Thread runner = new Thread(() -> tests.run(
-                    words.subList(2, words.size()).stream()
+                    fields.subList(2, fields.size()).stream()
                             .map(DiscoverySelectors::selectClass)
                             .toList(),
-                    namesakesOf(words.get(0))));
+                    namedAfter(fields.get(0))));
             runner.setDaemon(true);
             runner.setContextClassLoader(loader);
             runner.start();
@@ -89,17 +89,17 @@ final class UnitTests implements TestExecutionListener {
      * Tests of R05b are those named R05b_ and those named R05_, for all its variants; of a harmless change, those of
      * all bugs that it is the control of.
      */
-    private static PostDiscoveryFilter namesakesOf(String bug) {
+    private static PostDiscoveryFilter namedAfter(String bug) {
         String name =
                 switch (bug) {
                     case "harmless" -> "[RSX][0-9]{2}[a-z]?";
                     case "harmless-pbft" -> "P[0-9]{2}[a-z]?";
                     default -> bug.replaceAll("([a-z])$", "$1?");
                 };
-        String namesake = ".*[:_]" + name + "_.*";
+        String pattern = ".*[:_]" + name + "_.*";
         return test -> FilterResult.includedIf(
                 !test.getUniqueId().toString().matches(".*\\[(method|test-template|test-factory):.*")
-                        || test.getUniqueId().toString().matches(namesake));
+                        || test.getUniqueId().toString().matches(pattern));
     }
 
     private void run(List<? extends DiscoverySelector> what, PostDiscoveryFilter filter) {

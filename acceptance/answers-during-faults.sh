@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 TIME=$(scaled 30 10)
 LEAST=$(scaled 1000 100)
-FIGURES=""
+STATISTICS=""
 for protocol in raft pbft; do
   for workload in counter lock; do
     run="$protocol-$workload"
@@ -15,7 +15,7 @@ for protocol in raft pbft; do
     silent=$(json faultsWithoutAnswer <<< "$result")
     expect "$run: ${answered:-0} operations were answered, at least $LEAST" test "${answered:-0}" -ge "$LEAST"
     expect "$run: ${silent:-?} faults with a quorum passed without an answer" test "${silent:-1}" = 0
-    FIGURES="$FIGURES,\"$run\":{\"answered\":${answered:-0},\"silentFaults\":${silent:-null}}"
+    STATISTICS="$STATISTICS,\"$run\":{\"answered\":${answered:-0},\"silentFaults\":${silent:-null}}"
   done
 done
-finish "{\"seconds\":$TIME$FIGURES}"
+finish "{\"seconds\":$TIME$STATISTICS}"

@@ -18,9 +18,9 @@ cell() {
     && "$CONCORDAT" sim --protocol pbft --nodes "$2" --byzantine "$1" --seeds "$((half + 1))..$SEEDS" --sim-time 10s \
       --faults none -o json
 }
-sum() { json_all_figures "$2" | awk -v k="$1" '$1 == k { n += $2 } END { print n + 0 }'; }
+sum() { json_all_counts "$2" | awk -v k="$1" '$1 == k { n += $2 } END { print n + 0 }'; }
 # every number of the "byzantine" objects in FILE: one "key value" a line
-json_all_figures() {
+json_all_counts() {
   sed -nE 's/.*"byzantine":(.*)/\1/p' "$1" | grep -oE '"(told|refused|accused|deposed|executed)":[0-9]+' | tr -d '"' | tr ':' ' '
 }
 
@@ -32,13 +32,13 @@ for nodes in 4 7; do
     expect "$kind, n=$nodes, $SEEDS seeds" once "$name" cell "$kind" "$nodes" || FAILED=$((FAILED + 1))
     file="$STATE/$name"
     [ -f "$file" ] || { FAILED=$((FAILED + 1)); continue; }
-    told=$(sum told "$file")
+    deviated=$(sum told "$file")
     case "$EVIDENCE" in *" $kind "*) shown=$(sum accused "$file") ;; *)
       case "$OVERCOME" in *" $kind "*) shown=$(sum executed "$file") ;; *) shown=$(sum refused "$file") ;; esac ;;
     esac
-    printf '%-26s n=%s told %8s refused %8s accused %7s deposed %5s executed %8s\n' "$kind" "$nodes" "$told" \
+    printf '%-26s n=%s deviated %8s refused %8s accused %7s deposed %5s executed %8s\n' "$kind" "$nodes" "$deviated" \
       "$(sum refused "$file")" "$(sum accused "$file")" "$(sum deposed "$file")" "$(sum executed "$file")" >&2
-    if [ "$told" -gt 0 ] && [ "$shown" -gt 0 ]; then TESTED=$((TESTED + 1)); else FAILURES+=("$name shows nothing"); fi
+    if [ "$deviated" -gt 0 ] && [ "$shown" -gt 0 ]; then TESTED=$((TESTED + 1)); else FAILURES+=("$name shows nothing"); fi
   done
 done
 

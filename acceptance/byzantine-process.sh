@@ -81,13 +81,13 @@ for kind in $KINDS; do
   percent=$(awk -v r="$rate" -v b="${BASE:-0}" 'BEGIN { printf "%.0f", (b > 0 ? 100 * r / b : 0) }')
   expect "$kind: $percent % of $BASE per second, at least 40" test "$percent" -ge 40
   [ "$percent" -lt "$WORST" ] && WORST=$percent
-  told=$(grep -hoE '[0-9]+ Byzantine actions' "$STATE/logs/$kind/1.log" | sort -n | tail -n 1 | cut -d' ' -f1)
+  actions=$(grep -hoE '[0-9]+ Byzantine actions' "$STATE/logs/$kind/1.log" | sort -n | tail -n 1 | cut -d' ' -f1)
   noticed=$(cat "$STATE/logs/$kind/"[234].log | grep -cE 'node 1 (sent|is cut off|signed|was dropped)|of node 1 was dropped')
-  case "$OVERCOME" in *" $kind "*) ok=$([ "${told:-0}" -gt 0 ] && echo yes) ;; *)
-    ok=$([ "${told:-0}" -gt 0 ] && [ "$noticed" -gt 0 ] && echo yes) ;; esac
-  expect "$kind: at least ${told:-0} Byzantine actions, $noticed lines of it in the others' logs" test -n "$ok"
+  case "$OVERCOME" in *" $kind "*) ok=$([ "${actions:-0}" -gt 0 ] && echo yes) ;; *)
+    ok=$([ "${actions:-0}" -gt 0 ] && [ "$noticed" -gt 0 ] && echo yes) ;; esac
+  expect "$kind: at least ${actions:-0} Byzantine actions, $noticed lines of it in the others' logs" test -n "$ok"
   [ -n "$ok" ] && SHOWN=$((SHOWN + 1))
-  printf '%-26s %10s per second %4s %%  actions %8s  noticed %4s\n' "$kind" "$rate" "$percent" "${told:-0}" "$noticed" \
+  printf '%-26s %10s per second %4s %%  actions %8s  noticed %4s\n' "$kind" "$rate" "$percent" "${actions:-0}" "$noticed" \
     | tee -a "$STATE/table.part" >&2
 done
 mv "$STATE/table.part" "$STATE/table" 2> /dev/null

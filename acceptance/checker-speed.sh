@@ -20,11 +20,11 @@ within() {
   measure() { for i in $(seq "$RUNS"); do seconds "$heap" "$model" "$@"; done; }
   once "$name" measure "$@"
   median=$(sort -g "$STATE/$name" | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }')
-  FIGURES="$FIGURES,\"$name\":$median"
+  STATISTICS="$STATISTICS,\"$name\":$median"
   [ "$limit" = - ] || expect "$name: $median s, at most $limit s" awk -v m="$median" -v l="$limit" 'BEGIN { exit !(m != "" && m <= l) }'
 }
 
-FIGURES=""
+STATISTICS=""
 await_quiet
 within etcd 2 512m cas-register "$HISTORIES"/porcupine/etcd_*.log
 while IFS=$'\t' read -r file model expected ops _ _ info _; do
@@ -38,4 +38,4 @@ while IFS=$'\t' read -r file model expected ops _ _ info _; do
   [ "$ops" -gt 900000 ] && heap=2g
   within "$(basename "$file" | sed 's/\.edn.*//')" "$limit" "$heap" "$model" "$HISTORIES/$file"
 done < <(tail -n +2 "$HISTORIES/MANIFEST.tsv")
-finish "{${FIGURES#,}}"
+finish "{${STATISTICS#,}}"

@@ -41,7 +41,7 @@ hot() {
 
 await_quiet
 yardstick > /dev/null
-FIGURES=""
+STATISTICS=""
 for security in default insecure; do
   flag=""
   [ $security = insecure ] && flag=--insecure
@@ -57,7 +57,7 @@ for security in default insecure; do
       expect "$name" once "$name" one_run "$WORK/$security" "$outstanding"
     done
     column() { cat "$STATE/$security-$outstanding"-[0-9]* | grep -v '^$' | json_all "$1" | spread; }
-    FIGURES="$FIGURES,\"$security-$outstanding\":{\"opsPerSecond\":$(column opsPerSecond),\"serverCpuMicrosPerOp\":$(column serverCpuMicrosPerOp),\"clientCpuMicrosPerOp\":$(column clientCpuMicrosPerOp),\"opsPerBatch\":$(column opsPerBatch),\"syncsPerOp\":$(column syncsPerOp),\"signaturesPerOp\":$(column signaturesPerOp),\"verificationsPerOp\":$(column verificationsPerOp),\"syncMicrosP50\":$(column syncMicrosP50)}"
+    STATISTICS="$STATISTICS,\"$security-$outstanding\":{\"opsPerSecond\":$(column opsPerSecond),\"serverCpuMicrosPerOp\":$(column serverCpuMicrosPerOp),\"clientCpuMicrosPerOp\":$(column clientCpuMicrosPerOp),\"opsPerBatch\":$(column opsPerBatch),\"syncsPerOp\":$(column syncsPerOp),\"signaturesPerOp\":$(column signaturesPerOp),\"verificationsPerOp\":$(column verificationsPerOp),\"syncMicrosP50\":$(column syncMicrosP50)}"
   done
   if [ $security = default ] && [ ! -f "$STATE/profile" ]; then
     [ $made = true ] || { new_cluster "$security" --nodes 3 2> /dev/null && made=true; }
@@ -65,4 +65,4 @@ for security in default insecure; do
   fi
   [ $made = true ] && "$CONCORDAT" cluster down "$WORK/$security" > /dev/null
 done
-finish "{${FIGURES#,},\"hotPathPercent\":$(cat "$STATE/profile"),\"yardstick\":$(yardstick)}"
+finish "{${STATISTICS#,},\"hotPathPercent\":$(cat "$STATE/profile"),\"yardstick\":$(yardstick)}"

@@ -38,19 +38,19 @@ measured() {
   done
   expect "$name: every operation had a definite outcome" \
     sh -c '! cat "$@" | grep -qE "\"(failed|unknown)\":[1-9]"' _ "$STATE/$name"-[1-9]
-  FIGURES="$FIGURES,\"$name\":{\"opsPerSecond\":$(column opsPerSecond)"
+  STATISTICS="$STATISTICS,\"$name\":{\"opsPerSecond\":$(column opsPerSecond)"
   for key in p50 p99 serverCpuMicrosPerOp clientCpuMicrosPerOp opsPerBatch syncsPerOp signaturesPerOp \
     verificationsPerOp syncMicrosP50 otherLoadPercent; do
-    FIGURES="$FIGURES,\"$key\":$(column $key)"
+    STATISTICS="$STATISTICS,\"$key\":$(column $key)"
   done
-  FIGURES="$FIGURES}"
+  STATISTICS="$STATISTICS}"
 }
 column() { cat "$STATE/$name"-[1-9] | grep -v '^$' | json_all "$1" | spread; }
 median() { column "$1" | sed -E 's/.*"median":([0-9.]+).*/\1/'; }
 
 await_quiet
 yardstick > /dev/null
-FIGURES=""
+STATISTICS=""
 UP=""
 for security in default insecure; do
   for outstanding in 1 64 256 1024; do
@@ -66,4 +66,4 @@ for security in default insecure; do
   name="$security-reads64"
   measured "$name" read 1 64
 done
-finish "{${FIGURES#,},\"yardstick\":$(yardstick)}"
+finish "{${STATISTICS#,},\"yardstick\":$(yardstick)}"

@@ -23,7 +23,7 @@ verify() {
 expect "demo in a fresh clone" once demo demo
 expect "demo once built ends by itself in under 30 s" once demo-again demo_again
 expect "mvn verify in the same clone" once verify verify
-figure() { cat "$STATE/$1" 2> /dev/null || echo null; }
-expect "the built demo takes less than 30 s" test "$(figure demo-again)" -lt 30
-expect "mvn verify takes at most 480 s" test "$(figure verify)" -le 480
-finish "{\"firstDemoSeconds\":$(figure demo),\"demoSeconds\":$(figure demo-again),\"verifySeconds\":$(figure verify)}"
+measured() { cat "$STATE/$1" 2> /dev/null || echo null; }
+expect "the built demo takes less than 30 s" test "$(measured demo-again)" -lt 30
+expect "mvn verify takes at most 480 s" test "$(measured verify)" -le 480
+finish "{\"firstDemoSeconds\":$(measured demo),\"demoSeconds\":$(measured demo-again),\"verifySeconds\":$(measured verify)}"

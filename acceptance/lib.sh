@@ -138,7 +138,7 @@ yardstick() {
   cat "$STATE/yardstick"
 }
 
-# finish FIGURES-JSON: prints the row's line and ends
+# finish STATISTICS-JSON: prints the row's line and ends
 finish() {
   local pass=true
   [ ${#FAILURES[@]} -gt 0 ] && pass=false

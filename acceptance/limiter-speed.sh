@@ -6,7 +6,7 @@ SECONDS_EACH=$(scaled 15 3)
 
 new_cluster c --nodes 3 || exit 1
 
-# measured NAME KEYS [OPTIONS]: the figures of one run
+# measured NAME KEYS [OPTIONS]: the statistics of one run
 measured() {
   "$CONCORDAT" bench --service limiter --keys "$2" --warmup 5s --duration "${SECONDS_EACH}s" --cluster "$DIR" -o json "${@:3}" \
     > "$STATE/$1"

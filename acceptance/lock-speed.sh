@@ -13,7 +13,7 @@ one_run() {
 
 await_quiet
 yardstick > /dev/null
-FIGURES=""
+STATISTICS=""
 made=false
 for outstanding in 64 1024; do
   for run in $(seq 1 "$RUNS"); do
@@ -33,6 +33,6 @@ for outstanding in 64 1024; do
     awk -v p="$PAIRS" -v l="$LEAST" 'BEGIN { exit !(p >= l) }'
   expect "no pair failed with $outstanding outstanding" \
     sh -c '! cat "$@" | grep -qE "\"(failed|unknown)\":[1-9]"' _ "$STATE/pairs-$outstanding"-[0-9]*
-  FIGURES="$FIGURES,\"pairs-$outstanding\":{\"pairsPerSecond\":$(column opsPerSecond),\"serverCpuMicrosPerPair\":$(column serverCpuMicrosPerOp),\"clientCpuMicrosPerPair\":$(column clientCpuMicrosPerOp),\"otherLoadPercent\":$(column otherLoadPercent)}"
+  STATISTICS="$STATISTICS,\"pairs-$outstanding\":{\"pairsPerSecond\":$(column opsPerSecond),\"serverCpuMicrosPerPair\":$(column serverCpuMicrosPerOp),\"clientCpuMicrosPerPair\":$(column clientCpuMicrosPerOp),\"otherLoadPercent\":$(column otherLoadPercent)}"
 done
-finish "{${FIGURES#,},\"yardstick\":$(yardstick)}"
+finish "{${STATISTICS#,},\"yardstick\":$(yardstick)}"

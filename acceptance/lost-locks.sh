@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Holders that lose their lock: one paused past its lease while the next writes the guarded resource (refused by its
-# fence, and told); `lock run` with quorum lost, with a node killed, with Ctrl-C, with a child that ignores TERM: the
+# fence, and notified); `lock run` with quorum lost, with a node killed, with Ctrl-C, with a child that ignores TERM: the
 # child is ended in time, the exit status is right, the lock is free within its lease.
 . "$(dirname "$0")/lib.sh"
 ROUNDS=$(scaled 10 1)
@@ -10,7 +10,7 @@ millis() { date +%s%3N; }
 pid_of() { cat "$DIR/node-$1/pid"; }
 lock() { "$CONCORDAT" lock "$@"; }
 
-# A resource that keeps the greatest fence it has seen and refuses smaller ones: write FILE FENCE WORDS
+# A resource that keeps the greatest fence it has seen and refuses smaller ones: write FILE FENCE TEXT
 cat > "$WORK/write" << 'EOF'
 #!/bin/bash
 exec 9> "$1.lock"; flock 9
@@ -118,7 +118,7 @@ DIR="$WORK/locks"
 export CONCORDAT_CLUSTER="$DIR"
 new_cluster locks --nodes 3 2> /dev/null || exit 1
 for round in $(seq "$ROUNDS"); do
-  expect "paused holder $round is refused and told" once "paused-$round" paused_holder "$round"
+  expect "paused holder $round is refused and notified" once "paused-$round" paused_holder "$round"
   expect "quorum lost $round: ended in time" once "quorum-$round" quorum_lost "$round"
   expect "node killed $round: continues" once "killed-$round" node_killed "$round"
   expect "Ctrl-C $round: the child's status" once "int-$round" interrupted "int-$round" INT "trap 'exit 42' INT" 42

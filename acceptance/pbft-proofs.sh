@@ -50,7 +50,7 @@ for i in $(seq 1 "$POSITIONS"); do
   [ $exit = 7 ] && FOUND=$((FOUND + 1)) || FAILURES+=("$file at $offset: exit $exit $out")
 done
 expect "all $POSITIONS positions found" test "$FOUND" = "$POSITIONS"
-expect "the mended copy is ok again" "$CONCORDAT" verify "$NODE"
+expect "the repaired copy is ok again" "$CONCORDAT" verify "$NODE"
 
 KEYS="$DIR/cluster.toml"
 expect "the receipt holds without the cluster" "$CONCORDAT" verify "$WORK/receipt" --keys "$KEYS"

@@ -18,7 +18,7 @@ one_run() {
 
 await_quiet
 yardstick > /dev/null
-FIGURES=""
+STATISTICS=""
 MADE=false
 # payload outstanding gate
 while read -r payload outstanding gate; do
@@ -35,11 +35,11 @@ while read -r payload outstanding gate; do
   OPS=$(column opsPerSecond | json median)
   expect "$payload B, $outstanding outstanding: ${OPS:-nothing} >= $gate ops/s" \
     awk -v o="${OPS:-0}" -v g="$gate" 'BEGIN { exit !(o >= g) }'
-  FIGURES="$FIGURES,\"$payload-$outstanding\":{\"gate\":$gate"
+  STATISTICS="$STATISTICS,\"$payload-$outstanding\":{\"gate\":$gate"
   for key in opsPerSecond serverCpuMicrosPerOp clientCpuMicrosPerOp signaturesPerOp verificationsPerOp syncsPerOp opsPerBatch; do
-    FIGURES="$FIGURES,\"$key\":$(column $key)"
+    STATISTICS="$STATISTICS,\"$key\":$(column $key)"
   done
-  FIGURES="$FIGURES}"
+  STATISTICS="$STATISTICS}"
 done << 'GATES'
 0 1024 45000
 0 64 8000
@@ -48,4 +48,4 @@ done << 'GATES'
 0 1 250
 1024 1 200
 GATES
-finish "{${FIGURES#,},\"yardstick\":$(yardstick)}"
+finish "{${STATISTICS#,},\"yardstick\":$(yardstick)}"

@@ -62,9 +62,9 @@ header() {
     | tr -s ' \n' ' ' | sed 's/ $//'
 }
 
-# namesakes BUG: the modules and classes whose tests bear its name, "MODULE CLASS" a line; of a harmless change, those of
+# named_tests BUG: the modules and classes whose tests bear its name, "MODULE CLASS" a line; of a harmless change, those of
 # all bugs that it is the control of
-namesakes() {
+named_tests() {
   local name
   name=$(sed -E 's/^harmless$/[RSX][0-9]{2}[a-z]?/; s/^harmless-pbft$/P[0-9]{2}[a-z]?/; s/([a-z])$/\1?/' <<< "$1")
   (cd "$SCRATCH" && grep -lrE "[ _]${name}_" --include='*Test.java' */src/test/java) \
@@ -78,30 +78,30 @@ plant() {
     $(for bug in "$@"; do echo "$MUTANTS/$bug.bug"; done)
 }
 
-# One line for UnitTests per module that has namesakes of a bug.
-namesake_jobs() {
+# One line for UnitTests per module that has tests named after a bug.
+named_test_jobs() {
   local bug module classes
   for bug in "$@"; do
     [ -f "$STATE/$bug" ] || [ -f "$STATE/$bug.named" ] || [ -f "$SCRATCH/plant/$bug/failure" ] && continue
-    for module in $(namesakes "$bug" | cut -d' ' -f1 | sort -u); do
-      classes=$(namesakes "$bug" | sed -n "s/^$module //p" | paste -sd' ')
+    for module in $(named_tests "$bug" | cut -d' ' -f1 | sort -u); do
+      classes=$(named_tests "$bug" | sed -n "s/^$module //p" | paste -sd' ')
       echo "$bug $SCRATCH/plant/$bug/classes/:$SCRATCH/$module/target/test-classes/:$SCRATCH/engine/target/test-classes/:$(base_classes | sed 's|:|/:|g') $classes"
     done
   done
 }
 
 # The tests named after the bugs; a verdict "tests ..." is final, else $STATE/BUG.named says that there were some.
-run_namesakes() {
+run_named_tests() {
   local bug verdict libraries
-  namesake_jobs "$@" > "$STATE/namesake-jobs"
-  [ -s "$STATE/namesake-jobs" ] || return 0
+  named_test_jobs "$@" > "$STATE/named-test-jobs"
+  [ -s "$STATE/named-test-jobs" ] || return 0
   say "running the tests named after them"
   libraries="$SCRATCH/tools:$(libraries):$(launcher)"
   # Each process takes every JOBS-th bug, all modules of it.
   seq 0 $((JOBS - 1)) | xargs -P "$JOBS" -I@ sh -c '
     awk -v jobs="$2" -v mine=@ "\$1 != last { last = \$1; n++ } n % jobs == mine" "$1" \
       | java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -cp "$3" UnitTests 2> "$1.log.@"' \
-    _ "$STATE/namesake-jobs" "$JOBS" "$libraries" \
+    _ "$STATE/named-test-jobs" "$JOBS" "$libraries" \
     | while read -r bug verdict; do
       case $verdict in
         tests*) [ -f "$STATE/$bug" ] || echo "$verdict" > "$STATE/$bug" ;;
@@ -147,7 +147,7 @@ simulate() {
 # judge_all BUG...: afterwards $STATE/BUG holds each verdict
 judge_all() {
   plant "$@" || return 1
-  run_namesakes "$@"
+  run_named_tests "$@"
   say "running the other tests and the simulator against those that passed them"
   export -f once judge simulate header base_classes tests_classpath launcher say
   export STATE SCRATCH MUTANTS MODULES SEEDS ROW
@@ -158,7 +158,7 @@ judge_all() {
 # caught BUG
 caught() { case $(cat "$STATE/$1") in "seed "* | "tests "*) return 0 ;; *) return 1 ;; esac; }
 
-# Figures as JSON: {"BUG":"verdict",...}
+# Statistics as JSON: {"BUG":"verdict",...}
 verdicts() {
   local bug all=""
   for bug in "$@"; do all="$all,\"$bug\":\"$(sed 's/[\\"]/ /g' "$STATE/$bug" | head -c 300 | tr '\n' ' ' | sed 's/ $//')\""; done
@@ -197,8 +197,8 @@ table() {
   sed -nE "s/^([$1][0-9]+): (.*)/| \\1 | \\2 |/p" "$MUTANTS/not-planted.txt"
 }
 
-# tell LETTERS: docs/understand/planted-bugs.md must say the same between the lines that name this row; DOCS=write makes it so
-tell() {
+# check_docs LETTERS: docs/understand/planted-bugs.md must say the same between the lines that name this row; DOCS=write makes it so
+check_docs() {
   local begin="<!-- $ROW -->" end="<!-- end of $ROW -->"
   table "$1" > "$STATE/table"
   if [ "${DOCS:-check}" = write ]; then
@@ -208,8 +208,8 @@ tell() {
       $0 == begin { skip = 1; while ((getline line < table) > 0) print line }' "$PAGE" > "$STATE/page" \
       && cp "$STATE/page" "$PAGE"
   fi
-  awk -v begin="$begin" -v end="$end" '$0 == end { on = 0 } on { print } $0 == begin { on = 1 }' "$PAGE" > "$STATE/told"
-  expect "docs/understand/planted-bugs.md says the same (DOCS=write mends it)" diff "$STATE/told" "$STATE/table"
+  awk -v begin="$begin" -v end="$end" '$0 == end { on = 0 } on { print } $0 == begin { on = 1 }' "$PAGE" > "$STATE/documented"
+  expect "docs/understand/planted-bugs.md says the same (DOCS=write updates it)" diff "$STATE/documented" "$STATE/table"
 }
 
 # judge_catalogue LETTERS HARMLESS: all bugs of the catalogues, and a change that nothing may catch; ends the row
@@ -217,7 +217,7 @@ judge_catalogue() {
   local bugs bug count=0 caught=0 by_seeds=0 survivors=""
   bugs=$(planted "$1")
   for bug in $bugs; do
-    [ -n "$(namesakes "$bug")" ] || { say "FAILED: no test is named after $bug"; FAILURES+=("$bug"); }
+    [ -n "$(named_tests "$bug")" ] || { say "FAILED: no test is named after $bug"; FAILURES+=("$bug"); }
   done
   judge_all $bugs "$2" || exit 1
   for bug in $bugs; do
@@ -234,6 +234,6 @@ judge_catalogue() {
   done
   expect "at least 95 % are caught ($caught of $count)" test $((caught * 100)) -ge $((count * 95))
   expect "the harmless change survives: $(cat "$STATE/$2")" test "$(cat "$STATE/$2")" = survived
-  [ "$SCALE" = 1 ] && tell "$1"
+  [ "$SCALE" = 1 ] && check_docs "$1"
   finish "{\"planted\":$count,\"caught\":$caught,\"bySeeds\":$by_seeds,\"survivors\":\"${survivors# }\",\"harmless\":\"$(cat "$STATE/$2")\",\"seeds\":$SEEDS,\"caughtBy\":$(verdicts $bugs)}"
 }

@@ -7,7 +7,7 @@ FIVE=$(scaled 1000 40)
 CHUNK=2500
 await_quiet
 
-# seeds NODES FIRST LAST: one chunk; its JSON line is kept even when a seed fails, the figures are judged below
+# seeds NODES FIRST LAST: one chunk; its JSON line is kept even when a seed fails, the statistics are judged below
 seeds() {
   "$CONCORDAT" sim -o json --protocol raft --nodes "$1" --seeds "$2..$3" --faults all --sim-time 20s | tail -n 1 | tee "$STATE/last" >&2
   cat "$STATE/last"

@@ -21,13 +21,13 @@ traces() {
   echo "$(json failures < "$WORK/out") $(json traceHash < "$WORK/out")"
 }
 
-FIGURES=""
+STATISTICS=""
 for protocol in raft pbft; do
   for commit in "$BEFORE" "$AFTER"; do
     once "$protocol-$commit" traces "$commit" "$protocol" || { say "no traces of $commit"; exit 1; }
   done
   expect "$protocol: $BEFORE $(cat "$STATE/$protocol-$BEFORE"), $AFTER $(cat "$STATE/$protocol-$AFTER")" \
     cmp -s "$STATE/$protocol-$BEFORE" "$STATE/$protocol-$AFTER"
-  FIGURES="$FIGURES,\"$protocol\":[\"$(cut -d' ' -f2 "$STATE/$protocol-$BEFORE")\",\"$(cut -d' ' -f2 "$STATE/$protocol-$AFTER")\"]"
+  STATISTICS="$STATISTICS,\"$protocol\":[\"$(cut -d' ' -f2 "$STATE/$protocol-$BEFORE")\",\"$(cut -d' ' -f2 "$STATE/$protocol-$AFTER")\"]"
 done
-finish "{\"seeds\":$SEEDS,\"before\":\"$BEFORE\",\"after\":\"$AFTER\"$FIGURES}"
+finish "{\"seeds\":$SEEDS,\"before\":\"$BEFORE\",\"after\":\"$AFTER\"$STATISTICS}"

@@ -51,7 +51,7 @@ for i in $(seq 1 "$POSITIONS"); do
     && FOUND=$((FOUND + 1)) || FAILURES+=("$file at $offset: exit $exit $out")
 done
 expect "all $POSITIONS positions found and named" test "$FOUND" = "$POSITIONS"
-expect "the mended copy is ok again" ok "$WORK/sealed"
+expect "the repaired copy is ok again" ok "$WORK/sealed"
 
 CRASHED=$(scaled 40 6) SEEN=0 SAID=0
 for i in $(seq 1 "$CRASHED"); do

@@ -76,13 +76,13 @@ a_group() {
   expect "$protocol: the history is linearizable, and all states are equal" test "$?" = 0
   RUN=
   say "$protocol: $(cat "$WORK/$protocol.json")"
-  FIGURES="${FIGURES:+$FIGURES,}\"$protocol\":{\"nodes\":$nodes,\"opsPerSecond\":$(json opsPerSecond <<< "$steady")"
-  FIGURES="$FIGURES,\"p50Micros\":$(json p50 <<< "$steady"),\"p99Micros\":$(json p99 <<< "$steady")"
-  FIGURES="$FIGURES,\"megabytes\":$MEGABYTES,\"catchUpSeconds\":$seconds}"
+  STATISTICS="${STATISTICS:+$STATISTICS,}\"$protocol\":{\"nodes\":$nodes,\"opsPerSecond\":$(json opsPerSecond <<< "$steady")"
+  STATISTICS="$STATISTICS,\"p50Micros\":$(json p50 <<< "$steady"),\"p99Micros\":$(json p99 <<< "$steady")"
+  STATISTICS="$STATISTICS,\"megabytes\":$MEGABYTES,\"catchUpSeconds\":$seconds}"
 }
 
-FIGURES=""
+STATISTICS=""
 for group in ${GROUPS_TESTED:-raft:3 pbft:4}; do
   a_group "${group%:*}" "${group#*:}"
 done
-finish "{$FIGURES}"
+finish "{$STATISTICS}"

@@ -222,7 +222,7 @@ public final class Main implements Runnable {
         return qualified.equals("concordat") ? "" : qualified.substring("concordat ".length()) + " ";
     }
 
-    /** Whether JSON is asked for: looked up in the words, because parsing may have failed. */
+    /** Whether JSON is asked for: looked up in the arguments, because parsing may have failed. */
     private static boolean json(List<String> arguments) {
         int at = Math.max(arguments.indexOf("-o"), arguments.indexOf("--output"));
         return arguments.contains("-ojson")

@@ -126,7 +126,7 @@ public final class Output {
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
     }
 
-    /** Tells a person what a script does not need. */
+    /** Prints a remark for people; scripts do not need it. */
     public static void say(String text) {
         System.err.println(text);
     }

@@ -22,11 +22,11 @@ class ErrorsTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
     void eachCodeIsExplainedAndItsStatusKeepsItsPromise(ErrorCode code) {
-        Map<String, Object> told = Ran.json("errors", code.name()).exits(0).object();
-        assertThat(told.keySet()).containsExactly("code", "exit", "outcome", "retryable", "meaning", "next");
-        assertThat(told).containsEntry("code", code.name()).containsEntry("exit", (long) code.exit());
-        assertThat((String) told.get("meaning")).isNotBlank();
-        assertThat((String) told.get("next")).isNotBlank();
+        Map<String, Object> explained = Ran.json("errors", code.name()).exits(0).object();
+        assertThat(explained.keySet()).containsExactly("code", "exit", "outcome", "retryable", "meaning", "next");
+        assertThat(explained).containsEntry("code", code.name()).containsEntry("exit", (long) code.exit());
+        assertThat((String) explained.get("meaning")).isNotBlank();
+        assertThat((String) explained.get("next")).isNotBlank();
         assertThat(Ran.concordat("errors", code.name().toLowerCase(java.util.Locale.ROOT))
                         .exits(0)
                         .out())

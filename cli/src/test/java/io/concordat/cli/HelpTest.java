@@ -33,9 +33,9 @@ class HelpTest {
     @ParameterizedTest
     @MethodSource("commands")
     void isTheGoldenOne(String command) throws IOException {
-        List<String> words = new ArrayList<>(command.isEmpty() ? List.of() : List.of(command.split(" ")));
-        words.add("--help");
-        Ran ran = Ran.concordat(words.toArray(String[]::new)).exits(0);
+        List<String> arguments = new ArrayList<>(command.isEmpty() ? List.of() : List.of(command.split(" ")));
+        arguments.add("--help");
+        Ran ran = Ran.concordat(arguments.toArray(String[]::new)).exits(0);
         assertThat(ran.err()).isEmpty();
         String help = ran.out().lines().map(String::stripTrailing).reduce("", (a, b) -> a + b + "\n");
         Path file = GOLDEN.resolve(file(command));

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The simulator's command: figures, violations with the command that replays them, traces. */
+/** The simulator's command: statistics, violations with the command that replays them, traces. */
 class SimTest {
     @Test
     void endsWithOneObjectOfTheContractsKeys() {
@@ -31,11 +31,11 @@ class SimTest {
                 .containsEntry("seeds", 4L)
                 .containsEntry("failures", 0L);
         assertThat(((Map<?, ?>) found.get("faultsFired")).keySet().toString()).contains("crash");
-        String[] words = Ran.concordat("sim", "--seeds", "1..1", "--faults", "none", "--sim-time", "1s")
+        String[] lines = Ran.concordat("sim", "--seeds", "1..1", "--faults", "none", "--sim-time", "1s")
                 .exits(0)
                 .out()
                 .split("\n");
-        assertThat(JsonText.object(words[words.length - 1])).containsEntry("seeds", 1L);
+        assertThat(JsonText.object(lines[lines.length - 1])).containsEntry("seeds", 1L);
     }
 
     @Test
@@ -60,8 +60,8 @@ class SimTest {
         String replay = (String) first.get("next");
         assertThat(replay).startsWith("concordat sim --protocol raft --seed ").endsWith(" --trace");
 
-        String[] words = replay.split(" ");
-        Ran again = Ran.json(Arrays.copyOfRange(words, 1, words.length)).exits(7);
+        String[] arguments = replay.split(" ");
+        Ran again = Ran.json(Arrays.copyOfRange(arguments, 1, arguments.length)).exits(7);
         assertThat(JsonText.object(again.err().strip()).get("message")).isEqualTo(first.get("message"));
         List<Map<String, Object>> lines = again.objects();
         assertThat(lines.get(0).keySet()).containsExactly("nanos", "who", "what", "detail");

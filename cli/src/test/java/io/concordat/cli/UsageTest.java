@@ -23,13 +23,13 @@ class UsageTest {
     @ParameterizedTest
     @MethodSource("wrong")
     void isReportedInOneLine(String command, String hint) {
-        String[] words = command.replace("HOME", home.toString()).split(" ");
-        Ran text = Ran.concordat(words).exits(2);
+        String[] arguments = command.replace("HOME", home.toString()).split(" ");
+        Ran text = Ran.concordat(arguments).exits(2);
         assertThat(text.out()).isEmpty();
         assertThat(text.err().lines().toList()).hasSize(1);
         assertThat(text.err()).startsWith("error USAGE: ").containsIgnoringCase(hint);
 
-        Ran json = Ran.json(words).exits(2);
+        Ran json = Ran.json(arguments).exits(2);
         assertThat(json.out()).isEmpty();
         assertThat(json.error().get("error")).isEqualTo("USAGE");
         assertThat(json.err()).containsIgnoringCase(hint);
@@ -138,8 +138,8 @@ class UsageTest {
     @ParameterizedTest
     @ValueSource(strings = {"-ojson", "-o=json", "--output=json", "--output json", "-o json"})
     void jsonIsRecognizedInEverySpelling(String option) {
-        String[] words = ("counter get " + option + " --no-such").split(" ");
-        assertThat(Ran.concordat(words).exits(2).error().get("error")).isEqualTo("USAGE");
+        String[] arguments = ("counter get " + option + " --no-such").split(" ");
+        assertThat(Ran.concordat(arguments).exits(2).error().get("error")).isEqualTo("USAGE");
     }
 
     @Test

@@ -146,9 +146,9 @@ public final class Proofs {
             } catch (MalformedException e) {
                 return "its part cannot be read: " + e.getMessage();
             }
-            String flaw = ofOne.flaw(part);
-            if (flaw != null) {
-                return flaw;
+            String error = ofOne.validate(part);
+            if (error != null) {
+                return error;
             }
             Receipt made = joined(part);
             if (made != null) {

@@ -54,7 +54,7 @@ class ChaosTest {
         }
         pass(world, group, 4_000);
         assertThat(futures.values())
-                .as("seed %d: all told by their deadlines", seed)
+                .as("seed %d: all completed by their deadlines", seed)
                 .allMatch(CompletableFuture::isDone);
 
         group.calm = true;

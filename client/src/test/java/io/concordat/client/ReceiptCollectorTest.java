@@ -24,7 +24,7 @@ class ReceiptCollectorTest {
         assertThat(add(ReceiptFixture.by("42", 3))).isEmpty();
         assertThat(parts.whole()).isNotDone();
         assertThat(add(ReceiptFixture.by("42", 1))).isEmpty();
-        assertThat(CHECK.flaw(parts.whole().get())).isNull();
+        assertThat(CHECK.validate(parts.whole().get())).isNull();
     }
 
     @Test

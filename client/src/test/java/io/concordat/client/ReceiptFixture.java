@@ -64,7 +64,7 @@ public final class ReceiptFixture {
         }
 
         @Override
-        public @Nullable String flaw(ProofContext proofContext, long index, Hash digest, Bytes certificate) {
+        public @Nullable String validate(ProofContext proofContext, long index, Hash digest, Bytes certificate) {
             return digest.bytes().equals(certificate) ? null : "it is about something else";
         }
 
@@ -74,7 +74,7 @@ public final class ReceiptFixture {
         }
 
         @Override
-        public @Nullable String flaw(ProofContext proofContext, Evidence evidence) {
+        public @Nullable String validate(ProofContext proofContext, Evidence evidence) {
             throw new AssertionError("no evidence here");
         }
     }

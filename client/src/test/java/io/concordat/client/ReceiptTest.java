@@ -32,10 +32,10 @@ class ReceiptTest {
     @Test
     void aReceiptCanBeVerifiedWithTheMembersKeysAlone() throws MalformedException {
         Receipt receipt = good();
-        assertThat(CHECK.flaw(receipt)).isNull();
+        assertThat(CHECK.validate(receipt)).isNull();
         assertThat(receipt.command()).isEqualTo(Bytes.utf8("second"));
         assertThat(receipt.batch().digest(CONTEXT).bytes()).isEqualTo(receipt.certificate());
-        assertThat(CHECK.flaw(Receipt.decode(receipt.encode(), Limits.DEFAULTS)))
+        assertThat(CHECK.validate(Receipt.decode(receipt.encode(), Limits.DEFAULTS)))
                 .isNull();
     }
 
@@ -46,7 +46,7 @@ class ReceiptTest {
             byte[] bytes = encoded.toArray();
             bytes[at] ^= (byte) (1 << at % 8);
             try {
-                assertThat(CHECK.flaw(Receipt.decode(Bytes.wrap(bytes), Limits.DEFAULTS)))
+                assertThat(CHECK.validate(Receipt.decode(Bytes.wrap(bytes), Limits.DEFAULTS)))
                         .as("byte %d", at)
                         .isNotNull();
             } catch (MalformedException e) {
@@ -58,13 +58,13 @@ class ReceiptTest {
     @Test
     void oneMemberIsNotEnoughAndCountsOnce() throws MalformedException {
         Bundle bundle = bundle(CLIENT, CONTEXT, "x");
-        assertThat(CHECK.flaw(receipt(bundle, 7, DONE, 2))).startsWith("replies: 1 where 2");
-        assertThat(CHECK.flaw(receipt(bundle, 7, DONE, 2, 3, 4))).startsWith("replies: 3 where 2");
-        assertThat(CHECK.flaw(receipt(bundle, 7, DONE, 2, 2))).contains("counted twice");
+        assertThat(CHECK.validate(receipt(bundle, 7, DONE, 2))).startsWith("replies: 1 where 2");
+        assertThat(CHECK.validate(receipt(bundle, 7, DONE, 2, 3, 4))).startsWith("replies: 3 where 2");
+        assertThat(CHECK.validate(receipt(bundle, 7, DONE, 2, 2))).contains("counted twice");
         Receipt foreign = receipt(bundle, 7, DONE, 2)
                 .with(List.of(
                         new SignedReply(2, Bytes.wrap(new byte[64])), new SignedReply(9, Bytes.wrap(new byte[64]))));
-        assertThat(CHECK.flaw(foreign)).startsWith("replies: node 2 has not signed");
+        assertThat(CHECK.validate(foreign)).startsWith("replies: node 2 has not signed");
     }
 
     @Test
@@ -72,28 +72,28 @@ class ReceiptTest {
         Bundle bundle = bundle(CLIENT, CONTEXT, "x");
         Receipt one = receipt(bundle, 7, DONE, 2);
         Receipt other = receipt(bundle, 7, new Outcome(true, DONE.bytes()), 3);
-        assertThat(CHECK.flaw(
+        assertThat(CHECK.validate(
                         one.with(List.of(one.replies().get(0), other.replies().get(0)))))
                 .contains("node 3 has not signed");
     }
 
     @Test
     void aReceiptNeedsAnEnrolledClientAndTheRightGroup() throws MalformedException {
-        assertThat(CHECK.flaw(receipt(bundle(signer(7), CONTEXT, "x"), 7, DONE, 1, 2)))
+        assertThat(CHECK.validate(receipt(bundle(signer(7), CONTEXT, "x"), 7, DONE, 1, 2)))
                 .contains("not enrolled");
         GroupContext elsewhere = new GroupContext(CONTEXT.cluster(), 4, 0);
-        assertThat(CHECK.flaw(receipt(bundle(CLIENT, elsewhere, "x"), 7, DONE, 1, 2)))
+        assertThat(CHECK.validate(receipt(bundle(CLIENT, elsewhere, "x"), 7, DONE, 1, 2)))
                 .contains("another cluster or group");
         Bundle question = Bundle.query(
                 new Bundle.Identity(CONTEXT.cluster(), CONTEXT.group(), SESSION, CLIENT.publicKey()),
                 Bytes.utf8("x"),
                 CLIENT::sign);
         Receipt like = good();
-        assertThat(CHECK.flaw(
+        assertThat(CHECK.validate(
                         new Receipt(CONTEXT, question, 7, like.batch(), like.certificate(), DONE, like.replies())))
                 .contains("no commands");
         Receipt moved = new Receipt(CONTEXT, like.bundle(), 10, like.batch(), like.certificate(), DONE, like.replies());
-        assertThat(CHECK.flaw(moved)).startsWith("number:");
+        assertThat(CHECK.validate(moved)).startsWith("number:");
     }
 
     @Test
@@ -101,7 +101,7 @@ class ReceiptTest {
         Receipt like = good();
         Bundle other = bundle(CLIENT, CONTEXT, "first", "something else", "third");
         Receipt forged = new Receipt(CONTEXT, other, 8, like.batch(), like.certificate(), DONE, like.replies());
-        assertThat(CHECK.flaw(forged)).startsWith("batch:");
+        assertThat(CHECK.validate(forged)).startsWith("batch:");
     }
 
     @Test

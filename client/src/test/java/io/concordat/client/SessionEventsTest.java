@@ -22,7 +22,7 @@ class SessionEventsTest {
         return new ClientFixture(7, Limits.DEFAULTS, List.of(1, 2, 3, 4), ReplyRule.MATCHING);
     }
 
-    private static void tell(ClientFixture world, int node, Bytes session, long first, String... events) {
+    private static void sendEvents(ClientFixture world, int node, Bytes session, long first, String... events) {
         world.nodes.wires(node).forEach(wire -> world.nodes.events(wire, session, first, events));
         world.settle();
     }
@@ -31,13 +31,13 @@ class SessionEventsTest {
     void F14_eventsOfUnknownSessionsDoNotDisplaceRealOnes() {
         ClientFixture world = byzantine();
         Bytes session = world.openSession().id();
-        tell(world, 1, session, 1, "one");
-        tell(world, 2, session, 1, "one");
+        sendEvents(world, 1, session, 1, "one");
+        sendEvents(world, 2, session, 1, "one");
         for (long invented = 1; invented <= 5_000; invented++) {
-            tell(world, 4, new ByteWriter(16).u64(invented).u64(0).toBytes(), 1, "noise");
+            sendEvents(world, 4, new ByteWriter(16).u64(invented).u64(0).toBytes(), 1, "noise");
         }
         for (int node = 1; node <= 3; node++) {
-            tell(world, node, session, 2, "two");
+            sendEvents(world, node, session, 2, "two");
         }
         assertThat(world.received).containsExactly("1 one", "2 two");
     }
@@ -47,8 +47,8 @@ class SessionEventsTest {
         ClientFixture world = byzantine();
         Bytes session = world.openSession().id();
         String[] events = Collections.nCopies(2_000, "event").toArray(String[]::new);
-        tell(world, 1, session, 1, events);
-        tell(world, 2, session, 1, events);
+        sendEvents(world, 1, session, 1, events);
+        sendEvents(world, 2, session, 1, events);
         assertThat(world.received).hasSize(2_000);
     }
 

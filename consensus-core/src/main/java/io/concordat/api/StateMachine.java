@@ -85,7 +85,7 @@ public interface StateMachine {
      * leader its leadership. {@link #expire} and {@link #sessionEnded} never run there. The answer may differ between
      * replicas.
      */
-    default boolean brief(Bytes request) {
+    default boolean isFast(Bytes request) {
         return false;
     }
 
@@ -93,10 +93,10 @@ public interface StateMachine {
     default void sessionEnded(Bytes session, Expiry at) {}
 
     /**
-     * Figures for operators by name, such as how many locks are held. Nodes show them as metrics. Called about once a
+     * Metrics by name, such as how many locks are held. Nodes export them. Called about once a
      * second; must be cheap and change nothing. They may differ between replicas.
      */
-    default SortedMap<String, Long> figures() {
+    default SortedMap<String, Long> metrics() {
         return Collections.emptySortedMap();
     }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A group whose state machine is a {@link TypedStateMachine}. Futures complete with the reply, or fail with {@link
- * OutcomeException}, which tells whether the command was executed. Thread-safe.
+ * OutcomeException}, which shows whether the command was executed. Thread-safe.
  */
 public final class TypedGroup<Q, R> {
     private final Group group;

@@ -34,7 +34,7 @@ public interface ProofRules {
         }
 
         @Override
-        public @Nullable String flaw(ProofContext proofContext, long index, Hash digest, Bytes certificate) {
+        public @Nullable String validate(ProofContext proofContext, long index, Hash digest, Bytes certificate) {
             return "this protocol certifies nothing";
         }
 
@@ -44,7 +44,7 @@ public interface ProofRules {
         }
 
         @Override
-        public @Nullable String flaw(ProofContext proofContext, Evidence evidence) {
+        public @Nullable String validate(ProofContext proofContext, Evidence evidence) {
             return "this protocol keeps no evidence";
         }
     };
@@ -62,14 +62,14 @@ public interface ProofRules {
 
     /** Why {@code certificate} does not prove that the group decided this digest at this index, or null if it does. */
     @Nullable
-    String flaw(ProofContext proofContext, long index, Hash digest, Bytes certificate);
+    String validate(ProofContext proofContext, long index, Hash digest, Bytes certificate);
 
     /** Decodes the payload of an {@link RecordKind#EVIDENCE} record; checks only its form. */
     Evidence evidence(Bytes payload) throws MalformedException;
 
     /** Why this evidence is invalid, or null. */
     @Nullable
-    String flaw(ProofContext proofContext, Evidence evidence);
+    String validate(ProofContext proofContext, Evidence evidence);
 
     /** The check of one group: first all records, then all entries, then the end. */
     interface Examination {

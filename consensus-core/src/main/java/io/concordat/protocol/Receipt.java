@@ -136,12 +136,12 @@ public record Receipt(
      */
     public record Check(ProofContext proofContext, ProofRules rules, int equal) {
         /** The first error, or null. */
-        public @Nullable String flaw(Receipt receipt) {
+        public @Nullable String validate(Receipt receipt) {
             try {
-                String flaw = ofContext(receipt.context());
-                flaw = flaw == null ? ofBundle(receipt) : flaw;
-                flaw = flaw == null ? ofBatch(receipt) : flaw;
-                return flaw == null ? ofReplies(receipt) : flaw;
+                String error = ofContext(receipt.context());
+                error = error == null ? ofBundle(receipt) : error;
+                error = error == null ? ofBatch(receipt) : error;
+                return error == null ? ofReplies(receipt) : error;
             } catch (MalformedException e) {
                 return "bundle: " + e.getMessage();
             }
@@ -193,8 +193,8 @@ public record Receipt(
                 return "batch: it does not hold this bundle";
             }
             Hash digest = receipt.batch().digest(receipt.context());
-            String flaw = rules.flaw(proofContext, receipt.batch().index(), digest, receipt.certificate());
-            return flaw == null ? null : "certificate: " + flaw;
+            String error = rules.validate(proofContext, receipt.batch().index(), digest, receipt.certificate());
+            return error == null ? null : "certificate: " + error;
         }
 
         private @Nullable String ofReplies(Receipt receipt) throws MalformedException {

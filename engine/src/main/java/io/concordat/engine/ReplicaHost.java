@@ -134,7 +134,7 @@ public final class ReplicaHost implements AutoCloseable {
 
     /** The role of this node in {@code group}, which it hosts. */
     public GroupStatus status(int group) {
-        StatusReply now = figures(group);
+        StatusReply now = metrics(group);
         return new GroupStatus(
                 now.getRole(), now.getTerm(), now.getLeader(), now.getCommitIndex(), now.getAppliedIndex());
     }
@@ -145,8 +145,8 @@ public final class ReplicaHost implements AutoCloseable {
     }
 
     /** The status of {@code group} on this node, without the state hash. */
-    public StatusReply figures(int group) {
-        StatusReply now = replica(group).figures();
+    public StatusReply metrics(int group) {
+        StatusReply now = replica(group).metrics();
         // A replica that has stopped keeps its last status.
         return failed.get() ? now.toBuilder().setLeader(0).setRole("failed").build() : now;
     }
@@ -321,7 +321,7 @@ public final class ReplicaHost implements AutoCloseable {
     }
 
     /**
-     * Checks periodically whether the disk has only its reserve left, and reports changes. A file system in trouble may
+     * Checks periodically whether the disk has only its reserve left, and reports changes. A failing file system may
      * answer slowly, so it is asked in the pool, one request at a time.
      */
     static final class SpaceWatch {

@@ -92,7 +92,7 @@ final class IoLoops implements AutoCloseable {
     }
 
     /**
-     * Connects, or tells why not. A name is looked up at every attempt, on a thread of its own because the lookup
+     * Connects, or reports why not. A name is looked up at every attempt, on a thread of its own because the lookup
      * blocks.
      */
     void connect(Bootstrap bootstrap, InetSocketAddress target, Consumer<Throwable> failed) {

@@ -123,7 +123,7 @@ final class OutboundQueue {
         drains--;
         leavingSince = drains == 0 ? NOTHING : System.nanoTime();
         if (!waiting.isEmpty() && !scheduled.getAndSet(true)) {
-            // Later, because these bytes still count against the channel while it tells us that they have left.
+            // Later, because these bytes still count against the channel while it reports that they have left.
             channel.eventLoop().execute(this::drain);
         }
     }

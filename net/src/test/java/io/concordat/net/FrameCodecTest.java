@@ -60,9 +60,9 @@ class FrameCodecTest {
     void noSingleFlippedBitGetsThrough() {
         byte[] wire = encode(Frame.of(Frame.Kind.PEER, 3, Bytes.utf8("header"), Bytes.utf8("payload")));
         for (int bit = 0; bit < wire.length * 8; bit++) {
-            byte[] bent = wire.clone();
-            bent[bit / 8] ^= (byte) (1 << bit % 8);
-            assertThat(feed(decoder(), bent)).as("bit %d", bit).isEmpty();
+            byte[] corrupted = wire.clone();
+            corrupted[bit / 8] ^= (byte) (1 << bit % 8);
+            assertThat(feed(decoder(), corrupted)).as("bit %d", bit).isEmpty();
         }
     }
 
@@ -71,14 +71,14 @@ class FrameCodecTest {
         byte[] wire = encode(Frame.of(Frame.Kind.PEER, 3, Bytes.utf8("header"), Bytes.utf8("payload")));
         for (int[] field : new int[][] {{8, 12}, {8}, {12}}) {
             for (int value : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, LIMIT}) {
-                byte[] bent = wire.clone();
+                byte[] corrupted = wire.clone();
                 for (int at : field) {
                     for (int i = 0; i < 4; i++) {
-                        bent[at + i] = (byte) (value >>> 24 - 8 * i);
+                        corrupted[at + i] = (byte) (value >>> 24 - 8 * i);
                     }
                 }
                 EmbeddedChannel channel = decoder();
-                assertThatThrownBy(() -> channel.writeInbound(Unpooled.wrappedBuffer(bent)))
+                assertThatThrownBy(() -> channel.writeInbound(Unpooled.wrappedBuffer(corrupted)))
                         .isInstanceOf(MalformedException.class)
                         .hasMessageContaining("the limit is " + LIMIT);
                 // Whatever follows, even an honest frame, is not looked at any more.

@@ -73,7 +73,7 @@ class HostilePortTest {
                 // At most a TLS alert; never one of our frames.
                 assertThat(answer.length).isLessThan(Frame.FIXED_LENGTH);
             }
-            // TLS closes the socket first and tells afterwards.
+            // TLS closes the socket first and reports it afterwards.
             TestCluster.await(() -> transport.counters().malformed.sum() == 1);
             assertThat(node.quiet()).isTrue();
         }

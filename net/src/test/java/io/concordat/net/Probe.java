@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Dials a port with any key and any hello, and tells what came back: "welcome", or an error code. */
+/** Dials a port with any key and any hello, and returns the answer: "welcome", or an error code. */
 final class Probe implements AutoCloseable {
     private final IoLoops loops = new IoLoops("probe", 1);
     private final Endpoint endpoint;

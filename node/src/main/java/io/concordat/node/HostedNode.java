@@ -67,10 +67,10 @@ abstract class HostedNode implements Node {
         return host.listen(number(group), afterIndex, listener);
     }
 
-    /** The figures of the groups by their names, for any thread. */
-    final SortedMap<String, StatusReply> figures() {
-        SortedMap<String, StatusReply> figures = new TreeMap<>();
-        groups.forEach((name, number) -> figures.put(name, host.figures(number)));
-        return figures;
+    /** The metrics of the groups by their names, for any thread. */
+    final SortedMap<String, StatusReply> metrics() {
+        SortedMap<String, StatusReply> metrics = new TreeMap<>();
+        groups.forEach((name, number) -> metrics.put(name, host.metrics(number)));
+        return metrics;
     }
 }

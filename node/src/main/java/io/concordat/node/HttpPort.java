@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells monitoring systems: {@code /metrics} for Prometheus, {@code /livez}, {@code /readyz}, {@code
+ * The endpoints for monitoring systems: {@code /metrics} for Prometheus, {@code /livez}, {@code /readyz}, {@code
  * /status}.
  */
 final class HttpPort implements AutoCloseable {
@@ -115,7 +115,7 @@ final class HttpPort implements AutoCloseable {
 
     private static Answer ready(RunningNode node) {
         List<String> waiting = new ArrayList<>();
-        node.figures().forEach((group, status) -> {
+        node.metrics().forEach((group, status) -> {
             if (!NodeMetrics.ready(status)) {
                 waiting.add("group " + group + ": " + status.getRole() + ", "
                         + (status.getLeader() == 0 ? "no leader" : "node " + status.getLeader() + " leads"));
@@ -128,7 +128,7 @@ final class HttpPort implements AutoCloseable {
 
     private static String status(RunningNode node) {
         List<Map<String, Object>> groups = new ArrayList<>();
-        for (StatusReply status : node.figures().values()) {
+        for (StatusReply status : node.metrics().values()) {
             Map<String, Object> group = Json.object("group", status.getGroup(), "protocol", status.getProtocol());
             group.put("role", status.getRole());
             group.put(status.getProtocol().equals("pbft") ? "view" : "term", status.getTerm());

@@ -34,11 +34,11 @@ public final class NodeMain {
     }
 
     /** As {@link #run}, but ends the process, after a message if the node did not start. */
-    public static void main(Path home, UnaryOperator<HostSetup> turn) {
+    public static void main(Path home, UnaryOperator<HostSetup> customizer) {
         ErrorCode code;
         String message;
         try {
-            run(home, turn);
+            run(home, customizer);
             System.exit(0);
             return;
         } catch (ConfigRefused e) {
@@ -56,11 +56,11 @@ public final class NodeMain {
      * Runs until SIGTERM; one line {@code ready node=I …} on stdout once it serves. Ends the process when storage
      * fails.
      *
-     * @param turn may replace parts of the node, for tests with a Byzantine member
+     * @param customizer may replace parts of the node, for tests with a Byzantine member
      * @throws ConfigRefused for files that make no sense
      */
-    public static void run(Path home, UnaryOperator<HostSetup> turn) throws StartRefused {
-        RunningNode node = RunningNode.start(NodeFile.read(home), home, new TreeMap<>(), NodeMain::die, turn);
+    public static void run(Path home, UnaryOperator<HostSetup> customizer) throws StartRefused {
+        RunningNode node = RunningNode.start(NodeFile.read(home), home, new TreeMap<>(), NodeMain::die, customizer);
         Path pid = home.resolve("pid");
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, pid, stopped), "stop"));

@@ -76,7 +76,7 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     private static StatusReply status(HostedNode from, String group) {
-        return from.figures().getOrDefault(group, StatusReply.getDefaultInstance());
+        return from.metrics().getOrDefault(group, StatusReply.getDefaultInstance());
     }
 
     static boolean ready(StatusReply status) {
@@ -85,7 +85,7 @@ public final class NodeMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        for (Map.Entry<String, StatusReply> group : source.figures().entrySet()) {
+        for (Map.Entry<String, StatusReply> group : source.metrics().entrySet()) {
             String name = group.getKey();
             Tags tags = Tags.of(
                     "group", name, "node", Integer.toString(group.getValue().getNode()));
@@ -100,16 +100,16 @@ public final class NodeMetrics implements MeterBinder {
                         .tags(tags)
                         .register(registry);
             }
-            for (String figure : group.getValue().getMachineMap().keySet()) {
+            for (String metricName : group.getValue().getMachineMap().keySet()) {
                 Gauge.builder("concordat.machine", source, from -> status(from, name)
-                                .getMachineOrDefault(figure, 0))
-                        .description("figures of the state machine; of counters since it was opened")
-                        .tags(tags.and("figure", figure))
+                                .getMachineOrDefault(metricName, 0))
+                        .description("metrics of the state machine; of counters since it was opened")
+                        .tags(tags.and("figure", metricName))
                         .register(registry);
             }
             for (Metric metric : METRICS) {
                 ToDoubleFunction<HostedNode> now = from -> {
-                    StatusReply status = from.figures().get(name);
+                    StatusReply status = from.metrics().get(name);
                     return status == null ? Double.NaN : metric.value.applyAsDouble(status);
                 };
                 if (metric.counter) {

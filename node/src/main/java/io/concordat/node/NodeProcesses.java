@@ -323,7 +323,7 @@ public final class NodeProcesses {
                     "-Xmx" + heapBytes,
                     // Buffers of connections; by default as much again as the heap.
                     "-XX:MaxDirectMemorySize=" + heapBytes / 2,
-                    // Each thread that writes a long array to a file keeps a buffer as long, unless told not to.
+                    // Each thread that writes a long array to a file keeps a buffer as long, unless this is limited.
                     "-Djdk.nio.maxCachedBufferSize=262144",
                     "-XX:ReservedCodeCacheSize=96m",
                     // Many small collections rather than few long ones.

@@ -82,14 +82,14 @@ public final class RunningNode extends HostedNode {
      *
      * @param own {@code node.toml}, or settings that replace it
      * @param machines of the groups that are not made of services
-     * @param turn may change the parts of the node: tests make Byzantine nodes with it
+     * @param customizer may change the parts of the node: tests make Byzantine nodes with it
      */
     static RunningNode start(
             NodeFile own,
             Path home,
             SortedMap<String, Supplier<StateMachine>> machines,
             Consumer<String> failed,
-            UnaryOperator<HostSetup> turn)
+            UnaryOperator<HostSetup> customizer)
             throws StartRefused {
         ClusterFile cluster = ClusterFile.read(home.resolve(ClusterFile.NAME));
         NodeEntry entry = cluster.node(own.node());
@@ -120,7 +120,7 @@ public final class RunningNode extends HostedNode {
                     new Ed25519Signer(key.seed()),
                     new Ed25519Verifier(),
                     new ProcessFacts(cluster.tls(), own.sync(), transport.counters()::values, failed));
-            node = new RunningNode(home, own.settings(), cluster, turn.apply(setup));
+            node = new RunningNode(home, own.settings(), cluster, customizer.apply(setup));
         } catch (IOException | StartRefused | RuntimeException e) {
             release(transport, disk, runtime);
             throw refused(e);

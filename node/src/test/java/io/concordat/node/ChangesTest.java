@@ -46,7 +46,7 @@ class ChangesTest {
     }
 
     @Test
-    void everyMemberTellsTheSameChangesInOrder() throws Exception {
+    void everyMemberReportsTheSameChangesInOrder() throws Exception {
         try (TestCluster cluster =
                 TestCluster.raft(3).host("ledger", Tally::new).start()) {
             for (int member = 1; member <= 3; member++) {

@@ -75,14 +75,14 @@ class LockClientTest {
     /** The group would end the session, and with it the lock, while this client still counts on it. */
     @Test
     void holdsLongerThanASessionCanLastAreRefused() throws Exception {
-        try (Node brief = Concordat.inMemory()
+        try (Node shortLived = Concordat.inMemory()
                         .set("limits.session-life-seconds", "60")
                         .host("main", ServiceCatalog.onClassPath().mount(List.of("lock"), Limits.DEFAULTS))
                         .start();
-                LockClient fitting = LockClient.of(brief.group("main"), LockOptions.ofTtl(ofSeconds(30)))) {
+                LockClient fitting = LockClient.of(shortLived.group("main"), LockOptions.ofTtl(ofSeconds(30)))) {
             assertThat(fitting.acquire("x").remaining()).isLessThan(ofSeconds(30));
             LockOptions longer = LockOptions.ofTtl(ofSeconds(300));
-            assertThatThrownBy(() -> LockClient.of(brief.group("main"), longer))
+            assertThatThrownBy(() -> LockClient.of(shortLived.group("main"), longer))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("limits.session-life-seconds");
         }
@@ -178,8 +178,8 @@ class LockClientTest {
 
     @Test
     void renewalKeepsItBeyondItsTimeToLive() throws Exception {
-        LockOptions brief = LockOptions.ofTtl(ofMillis(600));
-        try (LockClient other = another(brief);
+        LockOptions shortLived = LockOptions.ofTtl(ofMillis(600));
+        try (LockClient other = another(shortLived);
                 HeldLock held = other.acquire("x")) {
             CountDownLatch lost = new CountDownLatch(1);
             held.onLost(lost::countDown);
@@ -191,8 +191,8 @@ class LockClientTest {
 
     @Test
     void lossIsReportedBeforeTheLeaseIsOver() throws Exception {
-        LockOptions brief = LockOptions.ofTtl(ofSeconds(1));
-        LockClient other = another(brief);
+        LockOptions shortLived = LockOptions.ofTtl(ofSeconds(1));
+        LockClient other = another(shortLived);
         HeldLock held = other.acquire("x");
         CountDownLatch lost = new CountDownLatch(1);
         held.onLost(lost::countDown);

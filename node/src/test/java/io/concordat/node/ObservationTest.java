@@ -131,7 +131,7 @@ class ObservationTest {
                     }
 
                     @Override
-                    public boolean brief(Bytes request) {
+                    public boolean isFast(Bytes request) {
                         return true;
                     }
                 })

@@ -148,7 +148,7 @@ final class Agreement {
 
     void received(int sender, PrePrepare message) {
         BackupState here = new BackupState(core.view, core.slots, reproposed, execution.executed());
-        if (core.drops(sender, flaw(message, sender, here, core.time, core.now()))) {
+        if (core.drops(sender, validate(message, sender, here, core.time, core.now()))) {
             return;
         }
         Statement statement = message.statement();
@@ -353,7 +353,7 @@ final class Agreement {
 
     void received(int sender, Vote message) {
         Statement vote = message.statement();
-        if (core.drops(sender, flaw(vote, sender, core.quorums, core.slots))) {
+        if (core.drops(sender, validate(vote, sender, core.quorums, core.slots))) {
             return;
         }
         Slot slot = core.slots.at(vote.index());
@@ -417,7 +417,7 @@ final class Agreement {
 
     /** Takes a decided slot from another replica. Returns whether it was the next one to execute. */
     boolean received(int sender, Decided message) {
-        if (core.drops(sender, Certificates.flaw(message.certificate(), core.quorums))
+        if (core.drops(sender, Certificates.validate(message.certificate(), core.quorums))
                 || message.index() <= execution.executed()) {
             return false;
         }
@@ -470,7 +470,7 @@ final class Agreement {
     /**
      * Why a backup does not accept a PRE-PREPARE; null if it does. {@link PbftCodec} has checked signatures and digest.
      */
-    static @Nullable String flaw(PrePrepare message, int sender, BackupState at, ClusterTime time, long now) {
+    static @Nullable String validate(PrePrepare message, int sender, BackupState at, ClusterTime time, long now) {
         Statement statement = message.statement();
         long view = at.view().number();
         int primary = at.view().primary();
@@ -491,7 +491,7 @@ final class Agreement {
         }
         Slot slot = at.slots().find(statement.index());
         if (slot != null && slot.proposalOf(view) != null) {
-            // It repeats or contradicts an accepted proposal. The caller tells which.
+            // It repeats or contradicts an accepted proposal. The caller determines which.
             return null;
         }
         CommitCertificate decided = slot == null ? null : slot.decided();
@@ -513,7 +513,7 @@ final class Agreement {
     }
 
     /** Why a PREPARE or COMMIT does not count, or null. It counts only for its own view, slot and digest (P03, P07). */
-    static @Nullable String flaw(Statement vote, int sender, Quorums quorums, SlotWindow slots) {
+    static @Nullable String validate(Statement vote, int sender, Quorums quorums, SlotWindow slots) {
         if (vote.phase() != Phase.PREPARE && vote.phase() != Phase.COMMIT) {
             return "neither PREPARE nor COMMIT";
         }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signed statements, and what several of them prove together. A method {@code flaw} returns the reason why a
+ * Signed statements, and what several of them prove together. A method {@code validate} returns the reason why a
  * certificate proves nothing, or null. It does not check signatures: {@link PbftCodec} does that before.
  */
 public final class Certificates {
@@ -266,32 +266,32 @@ public final class Certificates {
     }
 
     /** The primary's PRE-PREPARE and the PREPAREs of enough distinct backups, all of one view, slot and digest. */
-    static @Nullable String flaw(PreparedCertificate certificate, Quorums quorums) {
+    static @Nullable String validate(PreparedCertificate certificate, Quorums quorums) {
         Statement proposal = certificate.proposal();
         if (proposal.phase() != Phase.PRE_PREPARE || proposal.signer() != quorums.primary(proposal.view())) {
             return "its proposal is not the primary's";
         }
-        String flaw = flaw(certificate, Phase.PREPARE, certificate.prepares(), quorums.prepares(), quorums);
+        String error = validate(certificate, Phase.PREPARE, certificate.prepares(), quorums.prepares(), quorums);
         boolean ofPrimary = certificate.prepares().stream().anyMatch(p -> p.signer() == proposal.signer());
-        return ofPrimary ? "a primary does not prepare its own proposal" : flaw;
+        return ofPrimary ? "a primary does not prepare its own proposal" : error;
     }
 
-    static @Nullable String flaw(CommitCertificate certificate, Quorums quorums) {
-        return flaw(certificate, Phase.COMMIT, certificate.commits(), quorums.quorum(), quorums);
+    static @Nullable String validate(CommitCertificate certificate, Quorums quorums) {
+        return validate(certificate, Phase.COMMIT, certificate.commits(), quorums.quorum(), quorums);
     }
 
-    static @Nullable String flaw(CheckpointCertificate certificate, Quorums quorums) {
-        return flaw(certificate, Phase.CHECKPOINT, certificate.statements(), quorums.quorum(), quorums);
+    static @Nullable String validate(CheckpointCertificate certificate, Quorums quorums) {
+        return validate(certificate, Phase.CHECKPOINT, certificate.statements(), quorums.quorum(), quorums);
     }
 
     /**
      * Whether a quorum has signed index, state and size of a snapshot (P51). The cut into chunks is not signed. A wrong
      * one is detected by the root of the state, after at most the signed number of bytes.
      */
-    static @Nullable String flaw(CheckpointCertificate certificate, SnapshotId id, Quorums quorums) {
-        String flaw = flaw(certificate, quorums);
-        if (flaw != null) {
-            return flaw;
+    static @Nullable String validate(CheckpointCertificate certificate, SnapshotId id, Quorums quorums) {
+        String error = validate(certificate, quorums);
+        if (error != null) {
+            return error;
         }
         if (id.index() != certificate.index() || id.term() != 0 || !id.hash().equals(certificate.chain())) {
             return "it is at " + id.position() + ", and the signatures are for " + certificate.index() + " "
@@ -308,7 +308,7 @@ public final class Certificates {
     }
 
     /** VIEW-CHANGEs of a quorum prove that {@code view} can have begun. The first view needs no proof. */
-    static @Nullable String flaw(long view, List<Statement> changes, Quorums quorums) {
+    static @Nullable String validate(long view, List<Statement> changes, Quorums quorums) {
         if (view == 0 && changes.isEmpty()) {
             return null;
         }
@@ -326,7 +326,7 @@ public final class Certificates {
     }
 
     /** Exactly {@code needed} statements: fewer prove nothing, and more would give one proof many forms. */
-    private static @Nullable String flaw(
+    private static @Nullable String validate(
             Certificate certificate, Phase phase, List<Statement> statements, int needed, Quorums quorums) {
         if (statements.size() != needed) {
             return statements.size() + " statements where " + needed + " are a proof";

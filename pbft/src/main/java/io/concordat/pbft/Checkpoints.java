@@ -90,7 +90,7 @@ final class Checkpoints {
     }
 
     void received(int sender, Checkpoint message) {
-        if (core.drops(sender, flaw(message, sender, core.quorums, core.config))
+        if (core.drops(sender, validate(message, sender, core.quorums, core.config))
                 || message.index() <= highestProved()) {
             return;
         }
@@ -131,7 +131,7 @@ final class Checkpoints {
     }
 
     void received(int sender, Stable message) {
-        if (!core.drops(sender, Certificates.flaw(message.certificate(), core.quorums))) {
+        if (!core.drops(sender, Certificates.validate(message.certificate(), core.quorums))) {
             verified(message.certificate());
         }
     }
@@ -203,7 +203,7 @@ final class Checkpoints {
     }
 
     /** Why a CHECKPOINT does not count, or null. */
-    static @Nullable String flaw(Checkpoint message, int sender, Quorums quorums, PbftConfig config) {
+    static @Nullable String validate(Checkpoint message, int sender, Quorums quorums, PbftConfig config) {
         Statement statement = message.statement();
         if (statement.phase() != Phase.CHECKPOINT || statement.view() != 0) {
             return "not a CHECKPOINT";

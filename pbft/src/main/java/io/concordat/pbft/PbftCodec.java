@@ -82,7 +82,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
             case VIEW_CHANGE -> {
                 ViewChange change = ViewChange.decode(Statement.decode(in), from.payload());
                 verify(c -> {
-                    noFlaw(ViewChangeRules.flaw(change, c.quorums(), c.config(from.limits())));
+                    requireValid(ViewChangeRules.validate(change, c.quorums(), c.config(from.limits())));
                     c.check(change);
                 });
                 yield change;
@@ -90,7 +90,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
             case NEW_VIEW -> {
                 NewView view = NewView.decode(Statement.decode(in), from.payload());
                 verify(c -> {
-                    noFlaw(ViewChangeRules.flaw(view, c.quorums(), c.config(from.limits()), from.context()));
+                    requireValid(ViewChangeRules.validate(view, c.quorums(), c.config(from.limits()), from.context()));
                     c.check(view);
                 });
                 yield view;
@@ -155,7 +155,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
                 certificate.index() == batch.index() && certificate.digest().equals(batch.digest(from.context())),
                 "the batch that is decided");
         verify(c -> {
-            noFlaw(Certificates.flaw(certificate, c.quorums()));
+            requireValid(Certificates.validate(certificate, c.quorums()));
             c.check(certificate.commits());
             c.check(batch);
         });
@@ -177,7 +177,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
     private CheckpointCertificate certificate(ByteReader in) throws MalformedException, BadSignatureException {
         CheckpointCertificate certificate = CheckpointCertificate.decode(in);
         verify(c -> {
-            noFlaw(Certificates.flaw(certificate, c.quorums()));
+            requireValid(Certificates.validate(certificate, c.quorums()));
             c.check(certificate.statements());
         });
         return certificate;
@@ -200,9 +200,9 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         }
     }
 
-    static void noFlaw(@Nullable String flaw) throws MalformedException {
-        if (flaw != null) {
-            throw new MalformedException(flaw);
+    static void requireValid(@Nullable String error) throws MalformedException {
+        if (error != null) {
+            throw new MalformedException(error);
         }
     }
 

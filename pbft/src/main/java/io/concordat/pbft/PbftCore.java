@@ -92,12 +92,12 @@ final class PbftCore {
         return guard.sign(phase, ofView, index, digest);
     }
 
-    /** Reports why a message is dropped, if {@code flaw} is a reason. Returns whether it is. */
-    boolean drops(int sender, @Nullable String flaw) {
-        if (flaw == null) {
+    /** Reports why a message is dropped, if {@code error} is a reason. Returns whether it is. */
+    boolean drops(int sender, @Nullable String error) {
+        if (error == null) {
             return false;
         }
-        out.add(new Effect.Dropped(sender, flaw));
+        out.add(new Effect.Dropped(sender, error));
         return true;
     }
 

@@ -46,7 +46,7 @@ final class PbftProofs implements ProofRules {
     }
 
     @Override
-    public @Nullable String flaw(ProofContext proofContext, long index, Hash digest, Bytes certificate) {
+    public @Nullable String validate(ProofContext proofContext, long index, Hash digest, Bytes certificate) {
         try {
             CommitCertificate commits = ByteReader.all(certificate, CommitCertificate::decode);
             if (commits.index() != index) {
@@ -55,11 +55,11 @@ final class PbftProofs implements ProofRules {
             if (!commits.digest().equals(digest)) {
                 return "it is for another batch";
             }
-            String flaw = Certificates.flaw(commits, Quorums.of(proofContext.members()));
-            if (flaw == null) {
+            String error = Certificates.validate(commits, Quorums.of(proofContext.members()));
+            if (error == null) {
                 checks(proofContext).check(commits.commits());
             }
-            return flaw;
+            return error;
         } catch (MalformedException e) {
             return "it cannot be read: " + e.getMessage();
         } catch (BadSignatureException e) {
@@ -84,7 +84,7 @@ final class PbftProofs implements ProofRules {
     }
 
     @Override
-    public @Nullable String flaw(ProofContext proofContext, Evidence evidence) {
+    public @Nullable String validate(ProofContext proofContext, Evidence evidence) {
         try {
             Statement one = statement(evidence, evidence.one());
             Statement other = statement(evidence, evidence.other());
@@ -157,7 +157,7 @@ final class PbftProofs implements ProofRules {
         public @Nullable String record(RecordOp.Put record) {
             try {
                 if (record.key().kind() == RecordKind.EVIDENCE) {
-                    return proofs.flaw(proofContext, proofs.evidence(record.payload()));
+                    return proofs.validate(proofContext, proofs.evidence(record.payload()));
                 }
                 PbftRecords.read(record, proofContext.limits(), new OwnRecord());
                 return null;
@@ -182,7 +182,7 @@ final class PbftProofs implements ProofRules {
             }
             return certificate == null
                     ? "nothing proves that the group agreed on this entry"
-                    : proofs.flaw(
+                    : proofs.validate(
                             proofContext,
                             entry.index(),
                             entry.batch().digest(proofContext.context()),
@@ -195,8 +195,8 @@ final class PbftProofs implements ProofRules {
             if (proved == null) {
                 return "nothing proves the snapshot at the beginning of the log";
             }
-            String flaw = Certificates.flaw(proved, snapshot, quorums);
-            return flaw == null ? null : "a quorum has signed another state at " + snapshot.index() + ": " + flaw;
+            String error = Certificates.validate(proved, snapshot, quorums);
+            return error == null ? null : "a quorum has signed another state at " + snapshot.index() + ": " + error;
         }
 
         @Override
@@ -255,7 +255,7 @@ final class PbftProofs implements ProofRules {
                 require(
                         commit.matches(Phase.COMMIT, certificate.view(), certificate.index(), certificate.digest()),
                         "its COMMIT does not belong to its certificate");
-                PbftCodec.noFlaw(Certificates.flaw(certificate, quorums));
+                PbftCodec.requireValid(Certificates.validate(certificate, quorums));
                 checks.check(certificate.proposal());
                 checks.check(certificate.prepares());
                 own(commit);
@@ -290,7 +290,7 @@ final class PbftProofs implements ProofRules {
 
             private CheckpointCertificate proved(CheckpointCertificate certificate)
                     throws MalformedException, BadSignatureException {
-                PbftCodec.noFlaw(Certificates.flaw(certificate, quorums));
+                PbftCodec.requireValid(Certificates.validate(certificate, quorums));
                 checks.check(certificate.statements());
                 return certificate;
             }
@@ -301,7 +301,7 @@ final class PbftProofs implements ProofRules {
             }
 
             private static void require(boolean holds, String otherwise) throws MalformedException {
-                PbftCodec.noFlaw(holds ? null : otherwise);
+                PbftCodec.requireValid(holds ? null : otherwise);
             }
         }
     }

@@ -337,7 +337,7 @@ final class PbftRecords {
 
         @Override
         public @Nullable String unproved(LogStart start, LogWrite write) {
-            String flaw = "its proof is not written with it";
+            String error = "its proof is not written with it";
             SortedSet<String> entries = new TreeSet<>();
             SortedSet<String> proofs = new TreeSet<>();
             for (RecordOp op : write.ops()) {
@@ -352,18 +352,18 @@ final class PbftRecords {
                                 + start.boundary().index();
                     }
                 } else if (op instanceof RecordOp.Put put && put.key().equals(key(MARKED))) {
-                    flaw = flaw(put, start);
+                    error = validate(put, start);
                 }
             }
-            if (flaw == null && !entries.equals(proofs)) {
-                flaw = "entries " + entries + " are deleted, and the certificates " + proofs;
+            if (error == null && !entries.equals(proofs)) {
+                error = "entries " + entries + " are deleted, and the certificates " + proofs;
             }
-            return flaw;
+            return error;
         }
 
-        private static @Nullable String flaw(RecordOp.Put proof, LogStart start) {
+        private static @Nullable String validate(RecordOp.Put proof, LogStart start) {
             try {
-                return Certificates.flaw(
+                return Certificates.validate(
                         ByteReader.all(proof.payload(), CheckpointCertificate::decode),
                         start.snapshot().id(),
                         Quorums.of(start.membership()));

@@ -130,25 +130,25 @@ final class PbftStateLossRecovery {
                 message.nonce(),
                 checkpoints.newest(),
                 changer.proofOfView());
-        if (!lost && core.view.active() && flaw(reply) == null) {
+        if (!lost && core.view.active() && validate(reply) == null) {
             core.out.send(sender, reply);
         }
     }
 
     void received(int sender, StateReply message) {
-        if (core.view.silent() && message.nonce() == nonce && !core.drops(sender, flaw(message))) {
+        if (core.view.silent() && message.nonce() == nonce && !core.drops(sender, validate(message))) {
             replies.putIfAbsent(sender, message);
         }
     }
 
     /** An unproved height or view would keep this replica silent for as long as a Byzantine one likes. */
-    private @Nullable String flaw(StateReply message) {
+    private @Nullable String validate(StateReply message) {
         CheckpointCertificate stable = message.stable();
         long proved = stable == null ? ViewChangeRules.GENESIS : stable.index();
         if (message.index() < proved || message.index() > proved + core.config.window()) {
             return "slot " + message.index() + " is not within a window above " + proved + ", which is proved";
         }
-        String flaw = stable == null ? null : Certificates.flaw(stable, core.quorums);
-        return flaw == null ? Certificates.flaw(message.term(), message.changes(), core.quorums) : flaw;
+        String error = stable == null ? null : Certificates.validate(stable, core.quorums);
+        return error == null ? Certificates.validate(message.term(), message.changes(), core.quorums) : error;
     }
 }

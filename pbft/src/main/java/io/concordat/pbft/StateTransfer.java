@@ -56,9 +56,9 @@ final class StateTransfer {
         if (faulty.contains(sender) || offer.index() <= execution.executed()) {
             return;
         }
-        String flaw = Certificates.flaw(offer.certificate(), offer.id(), core.quorums);
-        if (flaw != null) {
-            ignore(sender, "offers a snapshot that no quorum has signed: " + flaw);
+        String error = Certificates.validate(offer.certificate(), offer.id(), core.quorums);
+        if (error != null) {
+            ignore(sender, "offers a snapshot that no quorum has signed: " + error);
             return;
         }
         offers.put(sender, offer);
@@ -225,7 +225,7 @@ final class StateTransfer {
         /** Restores the proof, unless its snapshot was damaged and an older one is used. */
         void restored(CheckpointCertificate certificate) {
             SnapshotMark found = marked;
-            if (found != null && Certificates.flaw(certificate, found.id(), core.quorums) == null) {
+            if (found != null && Certificates.validate(certificate, found.id(), core.quorums) == null) {
                 proof = certificate;
             }
         }
@@ -269,10 +269,10 @@ final class StateTransfer {
                 return 0;
             }
             waiting = null;
-            String flaw = Certificates.flaw(known, mark.id(), core.quorums);
-            if (flaw != null) {
+            String error = Certificates.validate(known, mark.id(), core.quorums);
+            if (error != null) {
                 core.out.add(new Effect.Fatal(
-                        "the snapshot at " + mark.index() + " differs from what a quorum has signed: " + flaw));
+                        "the snapshot at " + mark.index() + " differs from what a quorum has signed: " + error));
                 return 0;
             }
             retention.marked(mark.id().position(), appended);

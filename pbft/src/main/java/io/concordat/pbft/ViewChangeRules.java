@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The valid contents of VIEW-CHANGE and NEW-VIEW (OSDI'99 §4.4), as pure functions. A method {@code flaw} returns what
- * is wrong with a message, or null.
+ * The valid contents of VIEW-CHANGE and NEW-VIEW (OSDI'99 §4.4), as pure functions. A method {@code validate} returns
+ * what is wrong with a message, or null.
  *
  * <p>The contents of a NEW-VIEW follow from VIEW-CHANGEs of a quorum and from nothing else. The primary computes them,
  * and every backup computes them again. A slot that may have been committed was prepared at f+1 correct replicas, so at
@@ -42,7 +42,7 @@ final class ViewChangeRules {
     }
 
     /** Every claim of a VIEW-CHANGE must be proved by what it carries (P28, P29). */
-    static @Nullable String flaw(ViewChange message, Quorums quorums, PbftConfig config) {
+    static @Nullable String validate(ViewChange message, Quorums quorums, PbftConfig config) {
         Statement statement = message.statement();
         if (statement.phase() != Phase.VIEW_CHANGE || statement.view() < 1) {
             return "not a VIEW-CHANGE";
@@ -55,15 +55,15 @@ final class ViewChangeRules {
             return "a stable checkpoint at " + statement.index() + " without proof";
         }
         if (stable != null) {
-            String flaw = Certificates.flaw(stable, quorums);
-            if (flaw != null || stable.index() != statement.index()) {
-                return "its checkpoint proves nothing about " + statement.index() + ": " + flaw;
+            String error = Certificates.validate(stable, quorums);
+            if (error != null || stable.index() != statement.index()) {
+                return "its checkpoint proves nothing about " + statement.index() + ": " + error;
             }
         }
-        return preparedFlaw(message, quorums, config);
+        return validatePrepared(message, quorums, config);
     }
 
-    private static @Nullable String preparedFlaw(ViewChange message, Quorums quorums, PbftConfig config) {
+    private static @Nullable String validatePrepared(ViewChange message, Quorums quorums, PbftConfig config) {
         long last = message.statement().index();
         long high = last + config.window();
         for (PreparedCertificate prepared : message.prepared()) {
@@ -73,9 +73,9 @@ final class ViewChangeRules {
             if (prepared.view() >= message.statement().view()) {
                 return "slot " + prepared.index() + " is prepared in the view to come";
             }
-            String flaw = Certificates.flaw(prepared, quorums);
-            if (flaw != null) {
-                return "slot " + prepared.index() + ": " + flaw;
+            String error = Certificates.validate(prepared, quorums);
+            if (error != null) {
+                return "slot " + prepared.index() + ": " + error;
             }
             last = prepared.index();
         }
@@ -116,7 +116,7 @@ final class ViewChangeRules {
         return other.view() > one.view() ? other : one;
     }
 
-    static @Nullable String flaw(NewView message, Quorums quorums, PbftConfig config, GroupContext context) {
+    static @Nullable String validate(NewView message, Quorums quorums, PbftConfig config, GroupContext context) {
         Statement statement = message.statement();
         long view = statement.view();
         if (statement.phase() != Phase.NEW_VIEW || view < 1 || statement.signer() != quorums.primary(view)) {
@@ -133,15 +133,15 @@ final class ViewChangeRules {
             if (!signers.add(change.statement().signer())) {
                 return change.statement().signer() + " is counted twice";
             }
-            String flaw = flaw(change, quorums, config);
-            if (flaw != null) {
-                return change.statement() + ": " + flaw;
+            String error = validate(change, quorums, config);
+            if (error != null) {
+                return change.statement() + ": " + error;
             }
         }
-        return proposalsFlaw(message, context);
+        return validateProposals(message, context);
     }
 
-    private static @Nullable String proposalsFlaw(NewView message, GroupContext context) {
+    private static @Nullable String validateProposals(NewView message, GroupContext context) {
         List<Reproposal> expected = reproposals(message.changes(), context);
         List<Statement> found = message.proposals();
         if (expected.size() != found.size()) {

@@ -220,10 +220,10 @@ final class ViewChanger {
 
     void received(int sender, ViewChange message) {
         int signer = message.statement().signer();
-        String flaw = signer == sender
-                ? ViewChangeRules.flaw(message, core.quorums, core.config)
+        String error = signer == sender
+                ? ViewChangeRules.validate(message, core.quorums, core.config)
                 : "it is not sent by its signer";
-        if (core.drops(sender, flaw)) {
+        if (core.drops(sender, error)) {
             return;
         }
         long view = message.statement().view();
@@ -323,7 +323,7 @@ final class ViewChanger {
     void received(int sender, NewView message) {
         long view = message.statement().view();
         boolean later = view > core.view.number() || (view == core.view.number() && !core.view.active());
-        if (later && !core.drops(sender, ViewChangeRules.flaw(message, core.quorums, core.config, core.context))) {
+        if (later && !core.drops(sender, ViewChangeRules.validate(message, core.quorums, core.config, core.context))) {
             enter(message);
         }
     }

@@ -47,11 +47,11 @@ class CertificatesTest {
     @ValueSource(ints = {4, 7})
     void aQuorumOfAcceptancesIsAProof(int n) {
         Quorums quorums = Quorums.of(TestSignatures.members(n));
-        assertThat(Certificates.flaw(TestSignatures.prepared(3, 7, A, quorums), quorums))
+        assertThat(Certificates.validate(TestSignatures.prepared(3, 7, A, quorums), quorums))
                 .isNull();
-        assertThat(Certificates.flaw(TestSignatures.committed(3, 7, A, quorums), quorums))
+        assertThat(Certificates.validate(TestSignatures.committed(3, 7, A, quorums), quorums))
                 .isNull();
-        assertThat(Certificates.flaw(TestSignatures.checkpoint(64, quorums), quorums))
+        assertThat(Certificates.validate(TestSignatures.checkpoint(64, quorums), quorums))
                 .isNull();
     }
 
@@ -113,7 +113,7 @@ class CertificatesTest {
                 signed(Phase.COMMIT, 0, 7, B, 3), signed(Phase.COMMIT, 1, 7, A, 3), signed(Phase.COMMIT, 0, 8, A, 3))) {
             CommitCertificate mixed = new CommitCertificate(
                     List.of(signed(Phase.COMMIT, 0, 7, A, 1), signed(Phase.COMMIT, 0, 7, A, 2), odd));
-            assertThat(Certificates.flaw(mixed, FOUR)).isNotNull();
+            assertThat(Certificates.validate(mixed, FOUR)).isNotNull();
         }
     }
 
@@ -121,7 +121,7 @@ class CertificatesTest {
     void P08_twoOfFourDecideNothing() {
         CommitCertificate two =
                 new CommitCertificate(List.of(signed(Phase.COMMIT, 0, 7, A, 1), signed(Phase.COMMIT, 0, 7, A, 2)));
-        assertThat(Certificates.flaw(two, FOUR)).isNotNull();
+        assertThat(Certificates.validate(two, FOUR)).isNotNull();
     }
 
     @Test
@@ -129,14 +129,14 @@ class CertificatesTest {
         CheckpointCertificate whole = TestSignatures.checkpoint(64, FOUR);
         List<Statement> mixed = new ArrayList<>(whole.statements());
         mixed.set(2, signed(Phase.CHECKPOINT, 0, 64, CheckpointCertificate.digest(64, A, A, 100), 3));
-        assertThat(Certificates.flaw(new CheckpointCertificate(64, A, B, 100, mixed), FOUR))
+        assertThat(Certificates.validate(new CheckpointCertificate(64, A, B, 100, mixed), FOUR))
                 .isNotNull();
-        assertThat(Certificates.flaw(new CheckpointCertificate(128, A, B, 100, whole.statements()), FOUR))
+        assertThat(Certificates.validate(new CheckpointCertificate(128, A, B, 100, whole.statements()), FOUR))
                 .isNotNull();
     }
 
     private static void refused(Statement proposal, Statement... prepares) {
-        assertThat(Certificates.flaw(new PreparedCertificate(proposal, List.of(prepares)), FOUR))
+        assertThat(Certificates.validate(new PreparedCertificate(proposal, List.of(prepares)), FOUR))
                 .isNotNull();
     }
 }

@@ -67,59 +67,59 @@ class NewViewRulesTest {
 
     @Test
     void anHonestPrimarysNewViewHolds() {
-        assertThat(flaw(valid())).isNull();
+        assertThat(validate(valid())).isNull();
     }
 
     @Test
     void P24_aPreparedSlotCannotBecomeNull() {
-        assertThat(flaw(with(signed(
+        assertThat(validate(with(signed(
                         Phase.PRE_PREPARE, 5, 2, ViewChangeRules.nullBatch(2).digest(CONTEXT), 2))))
                 .isNotNull();
     }
 
     @Test
     void P25_aPreparedSlotCannotBeLeftOut() {
-        assertThat(flaw(with())).isNotNull();
+        assertThat(validate(with())).isNotNull();
     }
 
     @Test
     void nothingCanBeAdded() {
-        assertThat(flaw(with(signed(Phase.PRE_PREPARE, 5, 2, A, 2), signed(Phase.PRE_PREPARE, 5, 3, B, 2))))
+        assertThat(validate(with(signed(Phase.PRE_PREPARE, 5, 2, A, 2), signed(Phase.PRE_PREPARE, 5, 3, B, 2))))
                 .isNotNull();
     }
 
     @Test
     void proposalsAreThePrimarysAndOfItsView() {
-        assertThat(flaw(with(signed(Phase.PRE_PREPARE, 5, 2, A, 1)))).isNotNull();
-        assertThat(flaw(with(signed(Phase.PRE_PREPARE, 1, 2, A, 2)))).isNotNull();
+        assertThat(validate(with(signed(Phase.PRE_PREPARE, 5, 2, A, 1)))).isNotNull();
+        assertThat(validate(with(signed(Phase.PRE_PREPARE, 1, 2, A, 2)))).isNotNull();
     }
 
     @Test
     void P26_tooFewOrDoubledViewChangesOpenNothing() {
         List<Statement> none = List.of();
-        assertThat(flaw(newView(5, 2, List.of(NOTHING_1, NOTHING_3), none))).isNotNull();
-        assertThat(flaw(newView(5, 2, List.of(NOTHING_1, NOTHING_3, NOTHING_3), none)))
+        assertThat(validate(newView(5, 2, List.of(NOTHING_1, NOTHING_3), none))).isNotNull();
+        assertThat(validate(newView(5, 2, List.of(NOTHING_1, NOTHING_3, NOTHING_3), none)))
                 .isNotNull();
     }
 
     @Test
     void P28_P29_viewChangesWithinAreJudgedThemselves() {
         ViewChange forged = change(5, 4, 1_000_000, null);
-        assertThat(flaw(newView(5, 2, List.of(NOTHING_1, NOTHING_3, forged), List.of())))
+        assertThat(validate(newView(5, 2, List.of(NOTHING_1, NOTHING_3, forged), List.of())))
                 .isNotNull();
     }
 
     @Test
     void P30_viewChangesForAnotherViewDoNotCount() {
-        assertThat(flaw(newView(5, 2, List.of(NOTHING_1, NOTHING_3, change(6, 4, null)), List.of())))
+        assertThat(validate(newView(5, 2, List.of(NOTHING_1, NOTHING_3, change(6, 4, null)), List.of())))
                 .isNotNull();
     }
 
     @Test
     void onlyTheViewsPrimaryOpensIt() {
-        assertThat(flaw(newView(5, 3, List.of(NOTHING_1, NOTHING_3, NOTHING_4), List.of())))
+        assertThat(validate(newView(5, 3, List.of(NOTHING_1, NOTHING_3, NOTHING_4), List.of())))
                 .isNotNull();
-        assertThat(flaw(newView(5, 2, List.of(NOTHING_1, NOTHING_3, NOTHING_4), List.of())))
+        assertThat(validate(newView(5, 2, List.of(NOTHING_1, NOTHING_3, NOTHING_4), List.of())))
                 .isNull();
     }
 
@@ -135,7 +135,7 @@ class NewViewRulesTest {
         return ViewChangeRules.reproposals(List.of(changes), CONTEXT);
     }
 
-    private static String flaw(NewView message) {
-        return ViewChangeRules.flaw(message, FOUR, CONFIG, CONTEXT);
+    private static String validate(NewView message) {
+        return ViewChangeRules.validate(message, FOUR, CONFIG, CONTEXT);
     }
 }

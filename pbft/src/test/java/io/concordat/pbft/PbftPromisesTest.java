@@ -135,7 +135,7 @@ class PbftPromisesTest {
     }
 
     private static final class Image implements DurableImage {
-        private final TreeMap<Long, Bytes> words = new TreeMap<>();
+        private final TreeMap<Long, Bytes> ownRecords = new TreeMap<>();
         private final TreeMap<Long, Hash> bodies = new TreeMap<>();
         private HardState hardState = HardState.INITIAL;
 
@@ -143,7 +143,7 @@ class PbftPromisesTest {
             if (put.key().kind() == RecordKind.BODY) {
                 bodies.put(put.key().index(), put.hash());
             } else {
-                words.put(put.key().index(), put.payload());
+                ownRecords.put(put.key().index(), put.payload());
             }
         }
 
@@ -179,7 +179,7 @@ class PbftPromisesTest {
 
         @Override
         public @Nullable Bytes record(RecordKind kind, long index) {
-            return words.get(index);
+            return ownRecords.get(index);
         }
     }
 }

@@ -58,18 +58,18 @@ class PbftProofsTest {
         return group;
     }
 
-    private static @Nullable String firstFlaw(TestMember member, ProofContext proofContext) {
+    private static @Nullable String firstError(TestMember member, ProofContext proofContext) {
         Examination examination = PROOFS.examine(proofContext, member.node, LogTail.EMPTY);
         for (RecordOp.Put record : member.records()) {
-            String flaw = examination.record(record);
-            if (flaw != null) {
-                return record.key() + ": " + flaw;
+            String error = examination.record(record);
+            if (error != null) {
+                return record.key() + ": " + error;
             }
         }
         for (LogEntry entry : member.entries()) {
-            String flaw = examination.entry(entry, member.certificate(entry.index()));
-            if (flaw != null) {
-                return entry.index() + ": " + flaw;
+            String error = examination.entry(entry, member.certificate(entry.index()));
+            if (error != null) {
+                return entry.index() + ": " + error;
             }
         }
         LogEntry last = member.entries().get(member.entries().size() - 1);
@@ -82,7 +82,7 @@ class PbftProofsTest {
         assertThat(group.member(2).view()).isGreaterThan(0);
         assertThat(group.member(2).executed()).isGreaterThan(71);
         assertThat(group.all)
-                .allSatisfy(m -> assertThat(firstFlaw(m, PROOF_CONTEXT)).isNull());
+                .allSatisfy(m -> assertThat(firstError(m, PROOF_CONTEXT)).isNull());
     }
 
     @Test
@@ -90,7 +90,7 @@ class PbftProofsTest {
         TestMember member = busy().member(3);
         for (GroupContext other :
                 List.of(new GroupContext(CONTEXT.cluster(), 1, 0), new GroupContext(CONTEXT.cluster(), 0, 1))) {
-            assertThat(firstFlaw(
+            assertThat(firstError(
                             member,
                             new ProofContext(
                                     other, PROOF_CONTEXT.members(), TestSignatures.verifier(), Limits.DEFAULTS)))
@@ -221,8 +221,8 @@ class PbftProofsTest {
         Evidence evidence = PROOFS.evidence(kept.payload());
         assertThat(evidence.signer()).isEqualTo(1);
         assertThat(evidence.phase()).isEqualTo("PRE_PREPARE");
-        assertThat(PROOFS.flaw(PROOF_CONTEXT, evidence)).isNull();
-        assertThat(firstFlaw(group.member(4), PROOF_CONTEXT)).isNull();
+        assertThat(PROOFS.validate(PROOF_CONTEXT, evidence)).isNull();
+        assertThat(firstError(group.member(4), PROOF_CONTEXT)).isNull();
     }
 
     @Test
@@ -256,16 +256,16 @@ class PbftProofsTest {
             assertThatThrownBy(() -> PROOFS.evidence(both(one, other))).isInstanceOf(MalformedException.class);
         }
         Statement forged = new Statement(Phase.COMMIT, 3, 7, B, 2, one.signature());
-        assertThat(flaw(one, forged)).contains("signature");
-        assertThat(flaw(signed(Phase.COMMIT, 3, 7, A, 9), signed(Phase.COMMIT, 3, 7, B, 9)))
+        assertThat(validate(one, forged)).contains("signature");
+        assertThat(validate(signed(Phase.COMMIT, 3, 7, A, 9), signed(Phase.COMMIT, 3, 7, B, 9)))
                 .contains("no member");
-        assertThat(flaw(one, signed(Phase.COMMIT, 3, 7, B, 2))).isNull();
-        assertThat(PROOFS.flaw(PROOF_CONTEXT, new Evidence(2, "SHRUG", 3, 7, half(one), half(forged))))
+        assertThat(validate(one, signed(Phase.COMMIT, 3, 7, B, 2))).isNull();
+        assertThat(PROOFS.validate(PROOF_CONTEXT, new Evidence(2, "SHRUG", 3, 7, half(one), half(forged))))
                 .contains("SHRUG");
     }
 
-    private static @Nullable String flaw(Statement one, Statement other) {
-        return PROOFS.flaw(
+    private static @Nullable String validate(Statement one, Statement other) {
+        return PROOFS.validate(
                 PROOF_CONTEXT,
                 new Evidence(one.signer(), one.phase().name(), one.view(), one.index(), half(one), half(other)));
     }
@@ -297,7 +297,7 @@ class PbftProofsTest {
             RecordKey key = new RecordKey(kind, random.nextInt(300));
             RecordOp.Put rubbish = new RecordOp.Put(key, 0, Hash.ZERO, cut);
             PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY).record(rubbish);
-            PROOFS.flaw(PROOF_CONTEXT, 5, A, cut);
+            PROOFS.validate(PROOF_CONTEXT, 5, A, cut);
         }
     }
 }

@@ -277,7 +277,7 @@ class PbftProtocolTest {
             group.settle();
         }
         assertThat(group.executed()).containsOnly(201L);
-        assertThat(group.all).allSatisfy(m -> assertThat(m.words()).isLessThan(40));
+        assertThat(group.all).allSatisfy(m -> assertThat(m.ownRecords()).isLessThan(40));
         assertThat(group.equal()).isTrue();
     }
 
@@ -293,7 +293,7 @@ class PbftProtocolTest {
         group.pass(5_000);
         assertThat(group.executed()).containsOnly(301L);
         assertThat(group.equal()).isTrue();
-        assertThat(group.member(4).words()).isLessThan(300);
+        assertThat(group.member(4).ownRecords()).isLessThan(300);
     }
 
     @Test

@@ -22,41 +22,41 @@ class ProposalRulesTest {
 
     @Test
     void thePrimarysProposalInTheWindowIsTaken() {
-        assertThat(flaw(proposal(4, 65, 1, 11 * SECOND))).isNull();
-        assertThat(flaw(proposal(4, 192, 1, 11 * SECOND))).isNull();
+        assertThat(validate(proposal(4, 65, 1, 11 * SECOND))).isNull();
+        assertThat(validate(proposal(4, 192, 1, 11 * SECOND))).isNull();
     }
 
     @Test
     void P12_onlyThePrimaryProposes() {
-        assertThat(flaw(proposal(4, 65, 3, 11 * SECOND))).isNotNull();
-        assertThat(Agreement.flaw(proposal(4, 65, 1, 11 * SECOND), 3, here(true, 64), time, SECOND))
+        assertThat(validate(proposal(4, 65, 3, 11 * SECOND))).isNotNull();
+        assertThat(Agreement.validate(proposal(4, 65, 1, 11 * SECOND), 3, here(true, 64), time, SECOND))
                 .isNotNull();
     }
 
     @Test
     void P13_nothingIsTakenOfAnotherViewOrBetweenViews() {
-        assertThat(flaw(proposal(0, 65, 1, 11 * SECOND))).isNotNull();
-        assertThat(flaw(proposal(8, 65, 1, 11 * SECOND))).isNotNull();
-        assertThat(Agreement.flaw(proposal(4, 65, 1, 11 * SECOND), 1, here(false, 64), time, SECOND))
+        assertThat(validate(proposal(0, 65, 1, 11 * SECOND))).isNotNull();
+        assertThat(validate(proposal(8, 65, 1, 11 * SECOND))).isNotNull();
+        assertThat(Agreement.validate(proposal(4, 65, 1, 11 * SECOND), 1, here(false, 64), time, SECOND))
                 .isNotNull();
     }
 
     @Test
     void P44_noProposalAboveTheWindowIsAccepted() {
-        assertThat(flaw(proposal(4, 193, 1, 11 * SECOND))).isNotNull();
-        assertThat(flaw(proposal(4, 1L << 40, 1, 11 * SECOND))).isNotNull();
+        assertThat(validate(proposal(4, 193, 1, 11 * SECOND))).isNotNull();
+        assertThat(validate(proposal(4, 1L << 40, 1, 11 * SECOND))).isNotNull();
     }
 
     @Test
     void P45_noProposalBelowTheWindowIsAccepted() {
-        assertThat(flaw(proposal(4, 64, 1, 11 * SECOND))).isNotNull();
+        assertThat(validate(proposal(4, 64, 1, 11 * SECOND))).isNotNull();
     }
 
     @Test
     void P41_whatTheViewsBeginningHasSettledIsNotProposedAfresh() {
-        assertThat(Agreement.flaw(proposal(4, 70, 1, 11 * SECOND), 1, here(true, 70), time, SECOND))
+        assertThat(Agreement.validate(proposal(4, 70, 1, 11 * SECOND), 1, here(true, 70), time, SECOND))
                 .isNotNull();
-        assertThat(Agreement.flaw(proposal(4, 71, 1, 11 * SECOND), 1, here(true, 70), time, SECOND))
+        assertThat(Agreement.validate(proposal(4, 71, 1, 11 * SECOND), 1, here(true, 70), time, SECOND))
                 .isNull();
     }
 
@@ -64,8 +64,8 @@ class ProposalRulesTest {
     @Test
     void aReplicaThatWasAwayTakesProposalsBeforeItHasLearnedTheTime() {
         PrePrepare later = proposal(4, 71, 1, 60 * SECOND);
-        assertThat(Agreement.flaw(later, 1, here(true, 70), time, SECOND)).isNull();
-        assertThat(Agreement.flaw(later, 1, here(true, 64), time, SECOND)).contains("not plausible");
+        assertThat(Agreement.validate(later, 1, here(true, 70), time, SECOND)).isNull();
+        assertThat(Agreement.validate(later, 1, here(true, 64), time, SECOND)).contains("not plausible");
     }
 
     @Test
@@ -74,24 +74,24 @@ class ProposalRulesTest {
         PrePrepare other = proposal(4, 65, 1, 12 * SECOND);
         slots.at(65).decided(TestSignatures.committed(4, 65, one.statement().digest(), FOUR));
 
-        assertThat(flaw(one)).isNull();
-        assertThat(flaw(other)).isEqualTo("its slot is decided with another batch");
+        assertThat(validate(one)).isNull();
+        assertThat(validate(other)).isEqualTo("its slot is decided with another batch");
     }
 
     @Test
     void P59_timeNeitherGoesBackNorRunsAhead() {
-        assertThat(flaw(proposal(4, 65, 1, 10 * SECOND - 1))).isNotNull();
-        assertThat(flaw(proposal(4, 65, 1, 10 * SECOND))).isNull();
-        assertThat(flaw(proposal(4, 65, 1, 365L * 86_400 * SECOND))).isNotNull();
+        assertThat(validate(proposal(4, 65, 1, 10 * SECOND - 1))).isNotNull();
+        assertThat(validate(proposal(4, 65, 1, 10 * SECOND))).isNull();
+        assertThat(validate(proposal(4, 65, 1, 365L * 86_400 * SECOND))).isNotNull();
         // One second has passed here: with 1/128 and the surplus it may be 11.508 now, and 12.008 in half a second.
-        assertThat(flaw(proposal(4, 65, 1, 12 * SECOND + SECOND / 128))).isNull();
-        assertThat(flaw(proposal(4, 65, 1, 12 * SECOND + SECOND / 128 + 1))).isNotNull();
+        assertThat(validate(proposal(4, 65, 1, 12 * SECOND + SECOND / 128))).isNull();
+        assertThat(validate(proposal(4, 65, 1, 12 * SECOND + SECOND / 128 + 1))).isNotNull();
     }
 
     @Test
     void agreedTimeCountsWhateverTheOwnClockShows() {
         time.agreed(100 * SECOND, SECOND);
-        assertThat(flaw(proposal(4, 65, 1, 100 * SECOND))).isNull();
+        assertThat(validate(proposal(4, 65, 1, 100 * SECOND))).isNull();
         assertThat(time.at(2 * SECOND)).isEqualTo(101 * SECOND);
     }
 
@@ -106,11 +106,11 @@ class ProposalRulesTest {
         Batch batch = Batch.configuration(65, 11 * SECOND, 0, TestSignatures.members(4));
         PrePrepare message =
                 new PrePrepare(TestSignatures.signed(Phase.PRE_PREPARE, 4, 65, batch.digest(CONTEXT), 1), batch);
-        assertThat(flaw(message)).isNotNull();
+        assertThat(validate(message)).isNotNull();
     }
 
-    private String flaw(PrePrepare message) {
-        return Agreement.flaw(message, message.statement().signer(), here(true, 64), time, SECOND);
+    private String validate(PrePrepare message) {
+        return Agreement.validate(message, message.statement().signer(), here(true, 64), time, SECOND);
     }
 
     private BackupState here(boolean active, long reproposed) {

@@ -75,7 +75,7 @@ class StateTransferTest {
         group.lose(f -> f.to() == 4 && (f.message() instanceof PrePrepare || f.message() instanceof Vote));
         late.start();
         group.pass(5_000);
-        assertThat(late.protocol.status().commitIndex()).as("told").isEqualTo(401);
+        assertThat(late.protocol.status().commitIndex()).as("commit index").isEqualTo(401);
         assertThat(late.applied).as("and not executed").hasSize(1);
         late.diskBlockedAt = w -> false;
         group.pass(1_000);
@@ -246,7 +246,7 @@ class StateTransferTest {
         four.fetch(four.installs.get(0));
         group.pass(3_000);
         assertThat(four.installs).hasSizeGreaterThan(1);
-        // It told the primary of requests that it waited for and that were executed: they take slots once more.
+        // It sent the primary requests that it waited for and that were executed: they take slots once more.
         assertThat(group.executed()).allMatch(index -> index >= 601);
         assertThat(group.equal()).isTrue();
     }
@@ -363,7 +363,7 @@ class StateTransferTest {
         group.pass(3_000);
         assertThat(group.member(3).view()).isEqualTo(1);
         group.member(3).crash();
-        group.member(3).loseWords();
+        group.member(3).loseOwnRecords();
         group.member(3).start();
         assertThat(group.member(3).protocol.status().role()).isEqualTo(Role.RECOVERY);
     }

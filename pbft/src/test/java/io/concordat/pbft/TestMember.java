@@ -60,7 +60,7 @@ final class TestMember {
     final List<Effect> others = new ArrayList<>();
     final List<LogWrite> writes = new ArrayList<>();
     private final TestGroup group;
-    private final TreeMap<Long, RecordOp.Put> words = new TreeMap<>();
+    private final TreeMap<Long, RecordOp.Put> ownRecords = new TreeMap<>();
     /** By index; what was executed may not be on disk yet. */
     private final TreeMap<Long, Hash> executed = new TreeMap<>();
 
@@ -131,7 +131,7 @@ final class TestMember {
     /** The process dies, and its disk is lost. */
     void wipe() {
         crash();
-        words.clear();
+        ownRecords.clear();
         bodies.clear();
         certificates.clear();
         log.clear();
@@ -178,8 +178,8 @@ final class TestMember {
         } else if (effect instanceof Effect.ReadRoot root) {
             // The state is what was executed: its root is the chain's.
             group.later(() -> {
-                Hash told = rotten ? TestSignatures.B : TestSnapshots.root(executed.get(root.index()));
-                step(new Event.RootRead(root.index(), told, TestSnapshots.BYTES));
+                Hash reported = rotten ? TestSignatures.B : TestSnapshots.root(executed.get(root.index()));
+                step(new Event.RootRead(root.index(), reported, TestSnapshots.BYTES));
             });
         } else if (effect instanceof Effect.ReadLog read) {
             List<LogEntry> entries =
@@ -290,7 +290,7 @@ final class TestMember {
     private void store(RecordOp op) {
         if (op instanceof RecordOp.Put put) {
             if (put.key().kind() == RecordKind.OWN_MESSAGE) {
-                words.put(put.key().index(), put);
+                ownRecords.put(put.key().index(), put);
             } else if (put.key().kind() == RecordKind.BODY) {
                 bodies.put(put.key().index(), put);
             } else if (put.key().kind() == RecordKind.CERTIFICATE) {
@@ -316,7 +316,7 @@ final class TestMember {
                         case BATCH -> log;
                         case CERTIFICATE -> certificates;
                         case BODY -> bodies;
-                        default -> words;
+                        default -> ownRecords;
                     };
             records.subMap(delete.from(), delete.toExclusive()).clear();
         }
@@ -331,19 +331,19 @@ final class TestMember {
     }
 
     private List<RecordOp.Put> ownMessages() {
-        List<RecordOp.Put> all = new ArrayList<>(words.values());
+        List<RecordOp.Put> all = new ArrayList<>(ownRecords.values());
         all.addAll(bodies.tailMap(new PbftFactory().bodiesAfter(all), false).values());
         return all;
     }
 
     /** The number of the view is still stored, and the messages in the log are lost. */
-    void loseWords() {
-        words.clear();
+    void loseOwnRecords() {
+        ownRecords.clear();
     }
 
-    /** Own words, bodies and evidence, as they stand on disk. */
+    /** The number of own messages, bodies and evidence records on disk. */
     List<RecordOp.Put> records() {
-        List<RecordOp.Put> all = new ArrayList<>(words.values());
+        List<RecordOp.Put> all = new ArrayList<>(ownRecords.values());
         all.addAll(bodies.values());
         all.addAll(evidence.values());
         return all;
@@ -357,8 +357,8 @@ final class TestMember {
         return certificates.get(index);
     }
 
-    int words() {
-        return words.size();
+    int ownRecords() {
+        return ownRecords.size();
     }
 
     long executed() {

@@ -209,10 +209,10 @@ final class ViewChangeModel {
     private void judgeAll(long state, int view, List<ViewChange> ofHonest, Set<List<Integer>> distinct) {
         judge(state, view, ofHonest, distinct);
         for (int[] forged : forgeries(state)) {
-            ViewChange told = change(view, byzantine, forged);
+            ViewChange reported = change(view, byzantine, forged);
             for (int absent = 0; absent < 3; absent++) {
                 List<ViewChange> some = new ArrayList<>(ofHonest);
-                some.set(absent, told);
+                some.set(absent, reported);
                 judge(state, view, some, distinct);
             }
         }
@@ -284,9 +284,9 @@ final class ViewChangeModel {
                 }
             }
             ViewChange made = TestSignatures.change(view, signer, null, list.toArray(PreparedCertificate[]::new));
-            String flaw = ViewChangeRules.flaw(made, TestSignatures.FOUR, TestSignatures.CONFIG);
-            if (flaw != null) {
-                throw new AssertionError(flaw);
+            String error = ViewChangeRules.validate(made, TestSignatures.FOUR, TestSignatures.CONFIG);
+            if (error != null) {
+                throw new AssertionError(error);
             }
             return made;
         });

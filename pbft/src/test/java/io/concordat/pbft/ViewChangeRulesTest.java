@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ViewChangeRulesTest {
     @Test
     void whatIsProvedCounts() {
-        assertThat(flaw(change(1, 2, null))).isNull();
-        assertThat(flaw(change(3, 2, checkpoint(64, FOUR), prepared(0, 65, A, FOUR), prepared(2, 70, B, FOUR))))
+        assertThat(validate(change(1, 2, null))).isNull();
+        assertThat(validate(change(3, 2, checkpoint(64, FOUR), prepared(0, 65, A, FOUR), prepared(2, 70, B, FOUR))))
                 .isNull();
     }
 
@@ -54,10 +54,10 @@ class ViewChangeRulesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("malformed")
     void P09_P28_P29_P30_P44_P45_whatIsNotProvedDoesNotCount(String what, ViewChange change) {
-        assertThat(flaw(change)).as(what).isNotNull();
+        assertThat(validate(change)).as(what).isNotNull();
     }
 
-    private static String flaw(ViewChange change) {
-        return ViewChangeRules.flaw(change, FOUR, CONFIG);
+    private static String validate(ViewChange change) {
+        return ViewChangeRules.validate(change, FOUR, CONFIG);
     }
 }

@@ -17,36 +17,36 @@ class VoteRulesTest {
 
     @Test
     void membersVoteInTheWindow() {
-        assertThat(flaw(signed(Phase.PREPARE, 0, 65, A, 2), 2)).isNull();
-        assertThat(flaw(signed(Phase.COMMIT, 0, 192, A, 1), 1)).isNull();
+        assertThat(validate(signed(Phase.PREPARE, 0, 65, A, 2), 2)).isNull();
+        assertThat(validate(signed(Phase.COMMIT, 0, 192, A, 1), 1)).isNull();
     }
 
     @Test
     void P05_aPrimarysPrepareIsNoVote() {
-        assertThat(flaw(signed(Phase.PREPARE, 0, 65, A, 1), 1)).isNotNull();
-        assertThat(flaw(signed(Phase.PREPARE, 1, 65, A, 1), 1)).isNull();
+        assertThat(validate(signed(Phase.PREPARE, 0, 65, A, 1), 1)).isNotNull();
+        assertThat(validate(signed(Phase.PREPARE, 1, 65, A, 1), 1)).isNull();
     }
 
     @Test
     void P09_onlyMembersHaveAVote() {
-        assertThat(flaw(signed(Phase.COMMIT, 0, 65, A, 9), 9)).isNotNull();
+        assertThat(validate(signed(Phase.COMMIT, 0, 65, A, 9), 9)).isNotNull();
     }
 
     @Test
     void P10_noMemberVotesForAnother() {
-        assertThat(flaw(signed(Phase.COMMIT, 0, 65, A, 2), 3)).isNotNull();
+        assertThat(validate(signed(Phase.COMMIT, 0, 65, A, 2), 3)).isNotNull();
     }
 
     @Test
     void P44_P45_votesOutsideTheWindowOpenNoSlots() {
-        assertThat(flaw(signed(Phase.COMMIT, 0, 64, A, 2), 2)).isNotNull();
-        assertThat(flaw(signed(Phase.COMMIT, 0, 193, A, 2), 2)).isNotNull();
+        assertThat(validate(signed(Phase.COMMIT, 0, 64, A, 2), 2)).isNotNull();
+        assertThat(validate(signed(Phase.COMMIT, 0, 193, A, 2), 2)).isNotNull();
         assertThat(slots.all()).isEmpty();
     }
 
     @Test
     void P17_onlyPrepareAndCommitAreVotes() {
-        assertThat(flaw(signed(Phase.CHECKPOINT, 0, 65, A, 2), 2)).isNotNull();
+        assertThat(validate(signed(Phase.CHECKPOINT, 0, 65, A, 2), 2)).isNotNull();
     }
 
     @Test
@@ -87,7 +87,7 @@ class VoteRulesTest {
         assertThat(slot.commitQuorum(3)).hasSize(3);
     }
 
-    private String flaw(Statement vote, int sender) {
-        return Agreement.flaw(vote, sender, FOUR, slots);
+    private String validate(Statement vote, int sender) {
+        return Agreement.validate(vote, sender, FOUR, slots);
     }
 }

@@ -162,7 +162,7 @@ final class Follower implements RoleState {
         }
     }
 
-    /** The leader's log begins after the end of this one, as far as the leader can tell. */
+    /** The leader's log begins after the end of this one, according to the leader. */
     private void offered(int sender, InstallSnapshot offer) {
         RaftLog log = core.log;
         Position position = Position.of(offer.mark().id().position());

@@ -207,7 +207,7 @@ final class Leader implements RoleState {
 
     private void heartbeat() {
         if (core.config.leaseNanos() > 0) {
-            reads.begin(core.now()); // an answer must tell which heartbeat it answers
+            reads.begin(core.now()); // an answer must identify which heartbeat it answers
         }
         sendHeartbeats();
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The transfer of leadership to another member (thesis §3.10). The leader holds new proposals, sends the successor the
- * rest of the log, then tells it to start an election at once. Within an election timeout there is a new leader, or the
+ * rest of the log, then asks it to start an election at once. Within an election timeout there is a new leader, or the
  * old one continues. This outlives the leader's role, because the operator gets an answer only when the result is
  * known.
  */
@@ -34,7 +34,7 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Whether a member may have been told to start an election in the current term. Voters elect it although this
+     * Whether a member may have been asked to start an election in the current term. Voters elect it although this
      * leader is alive, so that no lease is valid until the term ends.
      */
     boolean released() {
@@ -59,7 +59,7 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Tells the successor to start an election once it has the whole log; repeated with every heartbeat. */
+    /** Asks the successor to start an election once it has the whole log; repeated with every heartbeat. */
     void sendTimeoutNowIfReady(Leader leader) {
         Pending p = pending;
         if (p != null && leader.hasWholeLog(p.successor())) {

@@ -256,7 +256,7 @@ final class RaftCore {
         if (m.term() == term() || m instanceof PreVoteReply) {
             role.received(sender, m);
         } else if (RaftMessage.ofLeader(m) && !recovery.stateLost()) {
-            out.send(sender, new HeartbeatReply(term(), 0)); // the term tells a deposed leader to step down
+            out.send(sender, new HeartbeatReply(term(), 0)); // the term makes a deposed leader step down
         }
     }
 

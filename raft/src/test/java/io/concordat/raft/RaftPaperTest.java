@@ -312,7 +312,7 @@ class RaftPaperTest {
         void X02_aDeposedLeaderServesNoReads() {
             TestCluster c = TestCluster.led(3, 1);
             c.isolate(1);
-            // Time passes only at 2; a reset connection tells 3 that the leader has ended.
+            // Time passes only at 2; a reset connection shows 3 that the leader has ended.
             c.at(3).step(new Event.PeerUnreachable(1, true));
             c.at(2).step(new Event.PeerUnreachable(1, true));
             long began = c.now;

@@ -65,10 +65,10 @@ class RoleTransitionsTest {
         }
         c.restart(leader.node, new Recovery.Intact());
         c.run(250);
-        List<String> told = new ArrayList<>();
-        c.replicas.values().forEach(r -> r.trace.forEach(e -> told.add(r.node + " " + bytes(e))));
-        assertThat(told).hasSizeGreaterThan(200);
-        return told;
+        List<String> lines = new ArrayList<>();
+        c.replicas.values().forEach(r -> r.trace.forEach(e -> lines.add(r.node + " " + bytes(e))));
+        assertThat(lines).hasSizeGreaterThan(200);
+        return lines;
     }
 
     private static String bytes(Effect effect) {

@@ -54,8 +54,8 @@ class ScriptTest {
                 }
                 page.add(line);
                 if (!line.isBlank() && !line.startsWith("#")) {
-                    String[] words = line.strip().split(" +");
-                    run(words[0], List.of(words).subList(1, words.length));
+                    String[] arguments = line.strip().split(" +");
+                    run(arguments[0], List.of(arguments).subList(1, arguments.length));
                 }
             }
             return String.join("\n", page) + "\n";
@@ -65,15 +65,17 @@ class ScriptTest {
             page.add("  " + line);
         }
 
-        private void run(String command, List<String> words) {
+        private void run(String command, List<String> arguments) {
             switch (command) {
                 // group SIZE: the first command
-                case "group" -> cluster = new TestCluster(Integer.parseInt(words.get(0)), 1);
+                case "group" -> cluster = new TestCluster(Integer.parseInt(arguments.get(0)), 1);
                 // disk NODE TERM...: before the start, the terms of the entries after the first
                 case "disk" -> {
-                    TestDisk disk = node(words).disk;
-                    long[] terms =
-                            words.stream().skip(1).mapToLong(Long::parseLong).toArray();
+                    TestDisk disk = node(arguments).disk;
+                    long[] terms = arguments.stream()
+                            .skip(1)
+                            .mapToLong(Long::parseLong)
+                            .toArray();
                     Bench.chainOf(cluster.size(), terms).forEach(e -> disk.log.put(e.index(), e));
                     disk.hardState = new HardState(disk.tail().term(), 0);
                 }
@@ -81,7 +83,7 @@ class ScriptTest {
                 case "term" ->
                     cluster.replicas
                             .values()
-                            .forEach(r -> r.disk.hardState = new HardState(Long.parseLong(words.get(0)), 0));
+                            .forEach(r -> r.disk.hardState = new HardState(Long.parseLong(arguments.get(0)), 0));
                 // start: every replica starts with what is on its disk
                 case "start" -> {
                     cluster.replicas.values().forEach(r -> r.start(new Recovery.Intact()));
@@ -89,41 +91,42 @@ class ScriptTest {
                 }
                 // tick N [NODE...]: time passes, ten milliseconds each, and no message is delivered
                 case "tick" -> {
-                    for (int i = 0; i < Integer.parseInt(words.get(0)); i++) {
+                    for (int i = 0; i < Integer.parseInt(arguments.get(0)); i++) {
                         cluster.now += TestCluster.TICK;
-                        nodes(words.subList(1, words.size())).forEach(r -> r.step(new Event.Tick()));
+                        nodes(arguments.subList(1, arguments.size())).forEach(r -> r.step(new Event.Tick()));
                     }
                 }
                 // run N: time passes, and every message is delivered
-                case "run" -> cluster.run(Integer.parseInt(words.get(0)));
+                case "run" -> cluster.run(Integer.parseInt(arguments.get(0)));
                 // elect NODE: for up to four seconds, time passes only at that node, and every message is delivered
                 case "elect" -> {
-                    boolean elected = cluster.campaign(node(words));
+                    boolean elected = cluster.campaign(node(arguments));
                     output(
                             elected
-                                    ? words.get(0) + " leads term "
-                                            + node(words).term()
-                                    : words.get(0) + " was not elected");
+                                    ? arguments.get(0) + " leads term "
+                                            + node(arguments).term()
+                                    : arguments.get(0) + " was not elected");
                 }
-                case "propose" -> output(node(words).proposals.get(cluster.propose(node(words).node)));
+                case "propose" -> output(node(arguments).proposals.get(cluster.propose(node(arguments).node)));
                 case "read" -> {
-                    long id = cluster.read(node(words).node);
-                    output("read " + id + ": " + node(words).reads.getOrDefault(id, "waits"));
+                    long id = cluster.read(node(arguments).node);
+                    output("read " + id + ": " + node(arguments).reads.getOrDefault(id, "waits"));
                 }
                 // answers NODE: every read answered there so far
                 case "answers" -> {
-                    node(words).reads.forEach((id, answer) -> output("read " + id + ": " + answer));
-                    if (node(words).reads.isEmpty()) {
+                    node(arguments).reads.forEach((id, answer) -> output("read " + id + ": " + answer));
+                    if (node(arguments).reads.isEmpty()) {
                         output("none");
                     }
                 }
                 // deliver [ROUTE] [KIND]: delivers the chosen messages in flight, but none that they cause; alone: all
                 case "deliver" -> {
-                    if (words.isEmpty()) {
+                    if (arguments.isEmpty()) {
                         cluster.settle();
                     } else {
-                        List<InFlight> chosen =
-                                cluster.network.stream().filter(route(words)).toList();
+                        List<InFlight> chosen = cluster.network.stream()
+                                .filter(route(arguments))
+                                .toList();
                         chosen.forEach(cluster::deliver);
                         output(chosen.size() + " delivered");
                     }
@@ -131,7 +134,7 @@ class ScriptTest {
                 // drop [ROUTE] [KIND]: loses the chosen messages in flight
                 case "drop" -> {
                     int before = cluster.network.size();
-                    cluster.drop(route(words));
+                    cluster.drop(route(arguments));
                     output(before - cluster.network.size() + " lost");
                 }
                 // flying: the messages in flight
@@ -141,32 +144,33 @@ class ScriptTest {
                             + f.message().term() + " index " + f.message().index()));
                 // partition NODE...: no messages between these nodes and the others
                 case "partition" ->
-                    nodes(words).forEach(a -> cluster.replicas.values().stream()
-                            .filter(b -> !nodes(words).contains(b))
+                    nodes(arguments).forEach(a -> cluster.replicas.values().stream()
+                            .filter(b -> !nodes(arguments).contains(b))
                             .forEach(b -> cluster.cut(a.node, b.node)));
                 case "heal" -> cluster.heal();
                 // crash NODE [reset]: power fails; with reset, the connections of the others to it break at once
                 case "crash" -> {
-                    node(words).crash();
-                    if (words.contains("reset")) {
-                        nodes(List.of()).forEach(o -> o.step(new Event.PeerUnreachable(node(words).node, true)));
+                    node(arguments).crash();
+                    if (arguments.contains("reset")) {
+                        nodes(List.of()).forEach(o -> o.step(new Event.PeerUnreachable(node(arguments).node, true)));
                     }
                 }
                 // wipe NODE [KEEP]: the disk of a stopped replica loses all entries after KEEP; alone: everything
                 case "wipe" -> {
-                    TestDisk disk = node(words).disk;
-                    long keep = words.size() > 1 ? Long.parseLong(words.get(1)) : 1;
+                    TestDisk disk = node(arguments).disk;
+                    long keep = arguments.size() > 1 ? Long.parseLong(arguments.get(1)) : 1;
                     disk.log.tailMap(keep, false).clear();
-                    disk.hardState = words.size() > 1 ? disk.hardState : HardState.INITIAL;
+                    disk.hardState = arguments.size() > 1 ? disk.hardState : HardState.INITIAL;
                 }
                 // restart NODE [state-loss | short TERM INDEX]
-                case "restart" -> cluster.restart(node(words).node, recovery(words.subList(1, words.size())));
+                case "restart" ->
+                    cluster.restart(node(arguments).node, recovery(arguments.subList(1, arguments.size())));
                 // sync NODE on|off|one: whether its disk completes writes at once; one: completes the oldest
-                case "sync" -> sync(node(words), words.get(1));
-                case "status" -> nodes(words).forEach(r -> output(r.node + " " + status(r)));
+                case "sync" -> sync(node(arguments), arguments.get(1));
+                case "status" -> nodes(arguments).forEach(r -> output(r.node + " " + status(r)));
                 // log [NODE...]: the terms of the synced entries after the first
                 case "log" ->
-                    nodes(words)
+                    nodes(arguments)
                             .forEach(r -> output(r.node + ": "
                                     + r.disk.log.values().stream()
                                             .skip(1)
@@ -176,14 +180,14 @@ class ScriptTest {
             }
         }
 
-        private TestReplica node(List<String> words) {
-            return cluster.at(Integer.parseInt(words.get(0)));
+        private TestReplica node(List<String> arguments) {
+            return cluster.at(Integer.parseInt(arguments.get(0)));
         }
 
-        /** The nodes that {@code words} name, or every node when none is named. */
-        private List<TestReplica> nodes(List<String> words) {
+        /** The nodes that {@code arguments} name, or every node when none is named. */
+        private List<TestReplica> nodes(List<String> arguments) {
             return cluster.replicas.values().stream()
-                    .filter(r -> words.isEmpty() || words.contains(String.valueOf(r.node)))
+                    .filter(r -> arguments.isEmpty() || arguments.contains(String.valueOf(r.node)))
                     .toList();
         }
 
@@ -209,19 +213,19 @@ class ScriptTest {
                     : "down";
         }
 
-        private static Recovery recovery(List<String> words) {
-            if (words.isEmpty()) {
+        private static Recovery recovery(List<String> arguments) {
+            if (arguments.isEmpty()) {
                 return new Recovery.Intact();
             }
-            return words.get(0).equals("state-loss")
+            return arguments.get(0).equals("state-loss")
                     ? new Recovery.StateLoss("no valid slot")
-                    : new Recovery.ShortLog(Long.parseLong(words.get(1)), Long.parseLong(words.get(2)));
+                    : new Recovery.ShortLog(Long.parseLong(arguments.get(1)), Long.parseLong(arguments.get(2)));
         }
 
         /** The chosen messages: {@code FROM->TO}, {@code *->TO}, a kind such as {@code RequestVote}, or all. */
-        private static Predicate<InFlight> route(List<String> words) {
+        private static Predicate<InFlight> route(List<String> arguments) {
             Predicate<InFlight> all = f -> true;
-            for (String word : words) {
+            for (String word : arguments) {
                 String pattern = word.replace("*", "\\d+");
                 all = all.and(f -> (f.from() + "->" + f.to()).matches(pattern)
                         || f.message().getClass().getSimpleName().equals(word));

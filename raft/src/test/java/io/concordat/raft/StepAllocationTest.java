@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What a batch costs the loop in garbage, on leader and follower, when all goes well. Bytes are counted as the
- * interpreter allocates them, so that no whim of the compiler moves the figure; the batches are empty, because a
+ * interpreter allocates them, so that the result does not depend on the compiler; the batches are empty, because a
  * payload is passed on and not copied.
  */
 class StepAllocationTest {

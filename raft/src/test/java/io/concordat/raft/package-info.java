@@ -1,4 +1,4 @@
-/** Raft's proof: rules, the paper's sections, and whole clusters told as text. */
+/** Raft's proof: rules, the paper's sections, and whole clusters scripted as text. */
 @NullMarked
 package io.concordat.raft;
 

@@ -142,7 +142,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Tells Jackson which records a sealed interface permits, without annotations. */
+    /** Declares to Jackson which records a sealed interface permits, without annotations. */
     private static final class SealedTypes extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1L;
 
@@ -183,7 +183,7 @@ public final class RecordCodec<T> implements Codec<T> {
                 if (other != null) {
                     // One of them would be read as the other.
                     throw new IllegalArgumentException(other.getName() + " and "
-                            + each.getType().getName() + " have the same simple name, which tells them apart in "
+                            + each.getType().getName() + " have the same simple name, which identifies them in "
                             + annotated.getRawType().getName() + ": rename one");
                 }
             }

@@ -34,10 +34,10 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
         DURATION("a duration such as 500ms or 30s"),
         BYTES("a size such as 64MiB");
 
-        private final String words;
+        private final String description;
 
-        Kind(String words) {
-            this.words = words;
+        Kind(String description) {
+            this.description = description;
         }
 
         private long parse(String value) {
@@ -95,7 +95,7 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
 
     private ConfigRefused unusable(String value) {
         String bounds = bounds().isEmpty() ? "" : " between " + kind.shown(least) + " and " + kind.shown(most);
-        return ConfigRefused.usage(name + " = '" + value + "' cannot be used", kind.words + bounds);
+        return ConfigRefused.usage(name + " = '" + value + "' cannot be used", kind.description + bounds);
     }
 
     public String bounds() {

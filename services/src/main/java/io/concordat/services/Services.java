@@ -134,20 +134,20 @@ public final class Services implements StateMachine {
         return call(command, false, (machine, prefix, own) -> machine.keyedOnly(own));
     }
 
-    /** The figures of all services. Each key begins with the name of the service and a full stop. */
+    /** The metrics of all services. Each key begins with the name of the service and a full stop. */
     @Override
-    public SortedMap<String, Long> figures() {
-        TreeMap<String, Long> figures = new TreeMap<>();
+    public SortedMap<String, Long> metrics() {
+        TreeMap<String, Long> metrics = new TreeMap<>();
         mounted.forEach((prefix, machine) -> {
             String name = name(prefix);
-            machine.figures().forEach((figure, value) -> figures.put(name + "." + figure, value));
+            machine.metrics().forEach((metricName, value) -> metrics.put(name + "." + metricName, value));
         });
-        return figures;
+        return metrics;
     }
 
     @Override
-    public boolean brief(Bytes request) {
-        return call(request, prefixOf(request) != null, (machine, prefix, own) -> machine.brief(own));
+    public boolean isFast(Bytes request) {
+        return call(request, prefixOf(request) != null, (machine, prefix, own) -> machine.isFast(own));
     }
 
     /** Calls only the services whose deadline is the first, so that deadlines are in order across services. */

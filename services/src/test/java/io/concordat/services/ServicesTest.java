@@ -25,16 +25,16 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ServicesTest {
-    /** Tells its session every command, expires at given times, and keeps a structure of its own. */
+    /** Sends its session every command, expires at given times, and keeps a structure of its own. */
     private static final class Notes implements StateMachine {
         private final String name;
-        private final List<String> told;
+        private final List<String> calls;
         private final List<Long> deadlines = new ArrayList<>();
         private byte[] own = new byte[0];
 
-        Notes(String name, List<String> told) {
+        Notes(String name, List<String> calls) {
             this.name = name;
-            this.told = told;
+            this.calls = calls;
         }
 
         @Override
@@ -50,7 +50,7 @@ class ServicesTest {
 
         @Override
         public void expire(Expiry due) {
-            told.add(name + " " + deadlines.remove(0) + " at " + due.clusterNanos());
+            calls.add(name + " " + deadlines.remove(0) + " at " + due.clusterNanos());
         }
 
         @Override
@@ -60,7 +60,7 @@ class ServicesTest {
 
         @Override
         public void sessionEnded(Bytes session, Expiry at) {
-            told.add(name + " ended");
+            calls.add(name + " ended");
             at.emit(session, Bytes.utf8("bye"));
         }
 
@@ -76,9 +76,9 @@ class ServicesTest {
         }
     }
 
-    private final List<String> told = new ArrayList<>();
-    private final Notes a = new Notes("a", told);
-    private final Notes b = new Notes("b", told);
+    private final List<String> calls = new ArrayList<>();
+    private final Notes a = new Notes("a", calls);
+    private final Notes b = new Notes("b", calls);
 
     private Services services() {
         TreeMap<String, StateMachine> byName = new TreeMap<>();
@@ -133,7 +133,7 @@ class ServicesTest {
         machine.apply(Bytes.concat(Services.prefix("b"), Bytes.utf8("hello")));
         assertThat(machine.emitted).containsExactly(Bytes.concat(Services.prefix("b"), Bytes.utf8("hello")));
         machine.machine.sessionEnded(Bytes.wrap(new byte[16]), machine.command(Bytes.EMPTY));
-        assertThat(told).containsExactly("a ended", "b ended");
+        assertThat(calls).containsExactly("a ended", "b ended");
         assertThat(machine.emitted).hasSize(3);
     }
 
@@ -153,7 +153,7 @@ class ServicesTest {
         while (machine.machine.nextDeadline() <= 50) {
             machine.machine.expire(machine.command(Bytes.EMPTY));
         }
-        assertThat(told).containsExactly("a 10 at 7", "b 10 at 7", "b 20 at 7", "a 40 at 7");
+        assertThat(calls).containsExactly("a 10 at 7", "b 10 at 7", "b 20 at 7", "a 40 at 7");
         assertThat(machine.machine.nextDeadline()).isEqualTo(Long.MAX_VALUE);
     }
 

@@ -9,7 +9,7 @@ import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.ByzantineBehaviour.Scope;
 import io.concordat.simulation.ReplicaMonitor.Tracer;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
-import io.concordat.simulation.SimulationReport.ByzantineTally.Figures;
+import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,7 +50,7 @@ final class ByzantineAssignment {
         for (int i = 0; i < plan.byzantineNodes; i++) {
             ByzantineBehaviour behaviour = plan.behaviours.get(random.below(plan.behaviours.size()));
             behaviours.put(nodes.get(i), behaviour.begin(scope(nodes.get(i))));
-            tally.count(behaviour.name(), Figures.ZERO);
+            tally.count(behaviour.name(), Counts.ZERO);
         }
     }
 
@@ -103,7 +103,7 @@ final class ByzantineAssignment {
                 ? correct
                 : behaviour.apply(
                         correct,
-                        () -> count(node, Figures.DEVIATED),
+                        () -> count(node, Counts.DEVIATED),
                         new ColludingClient(plan.signatures.signer(colludingClient()), this::command));
     }
 
@@ -117,7 +117,7 @@ final class ByzantineAssignment {
     }
 
     /** Counts for the behaviour of {@code member}, if it is Byzantine. */
-    void count(int member, Figures more) {
+    void count(int member, Counts more) {
         ByzantineBehaviour behaviour = behaviours.get(member);
         if (behaviour != null) {
             tally.count(behaviour.name(), more);
@@ -126,6 +126,6 @@ final class ByzantineAssignment {
 
     /** A correct replica has executed a batch. */
     void executed() {
-        behaviours.keySet().forEach(node -> count(node, Figures.EXECUTED));
+        behaviours.keySet().forEach(node -> count(node, Counts.EXECUTED));
     }
 }

@@ -32,7 +32,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.services.Services;
-import io.concordat.simulation.SimulationReport.ByzantineTally.Figures;
+import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
@@ -203,7 +203,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
             } else if (effect instanceof Effect.ReportByzantine evidence) {
                 keepsEvidence(evidence);
             } else if (effect instanceof Effect.Dropped dropped && correct()) {
-                byzantine.count(dropped.member(), Figures.REFUSED);
+                byzantine.count(dropped.member(), Counts.REFUSED);
             }
         }
         boolean rollbackDetected = event instanceof Event.RollbackSuspected;
@@ -243,7 +243,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         role = change.role();
         if (change.term() > term && correct()) {
             invariants.replication.viewReached(change.term());
-            byzantine.count(leader, Figures.DEPOSED);
+            byzantine.count(leader, Counts.DEPOSED);
         }
         leader = change.leader();
         term = change.term();
@@ -256,7 +256,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         if (!byzantine.contains(evidence.member())) {
             invariants.replication.evidence(node, evidence.member(), evidence.reason());
         } else if (correct()) {
-            byzantine.count(evidence.member(), Figures.CONTRADICTION);
+            byzantine.count(evidence.member(), Counts.CONTRADICTION);
         }
     }
 

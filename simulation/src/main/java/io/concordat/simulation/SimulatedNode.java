@@ -9,7 +9,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.simulation.ReplicaMonitor.ObservedMachine;
-import io.concordat.simulation.SimulationReport.ByzantineTally.Figures;
+import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.invariants.Invariants;
@@ -220,7 +220,7 @@ final class SimulatedNode {
         @Override
         public void refused(int member, String why) {
             if (!byzantine) {
-                cluster.byzantine.count(member, Figures.REFUSED);
+                cluster.byzantine.count(member, Counts.REFUSED);
             }
         }
 

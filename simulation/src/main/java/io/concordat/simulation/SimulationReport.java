@@ -103,7 +103,7 @@ public final class SimulationReport {
 
     /** How often each Byzantine behaviour was shown, and how correct replicas reacted. */
     public static final class ByzantineTally {
-        private final TreeMap<String, Figures> figures = new TreeMap<>();
+        private final TreeMap<String, Counts> counts = new TreeMap<>();
         private final TreeMap<String, TreeMap<String, Long>> changedFields = new TreeMap<>();
 
         /**
@@ -115,16 +115,16 @@ public final class SimulationReport {
          * @param deposed times that a correct replica left a view in which such a replica was primary
          * @param executed batches that correct replicas executed beside such a replica
          */
-        public record Figures(long deviated, long refused, long contradictions, long deposed, long executed) {
-            static final Figures ZERO = new Figures(0, 0, 0, 0, 0);
-            static final Figures DEVIATED = new Figures(1, 0, 0, 0, 0);
-            static final Figures REFUSED = new Figures(0, 1, 0, 0, 0);
-            static final Figures CONTRADICTION = new Figures(0, 0, 1, 0, 0);
-            static final Figures DEPOSED = new Figures(0, 0, 0, 1, 0);
-            static final Figures EXECUTED = new Figures(0, 0, 0, 0, 1);
+        public record Counts(long deviated, long refused, long contradictions, long deposed, long executed) {
+            static final Counts ZERO = new Counts(0, 0, 0, 0, 0);
+            static final Counts DEVIATED = new Counts(1, 0, 0, 0, 0);
+            static final Counts REFUSED = new Counts(0, 1, 0, 0, 0);
+            static final Counts CONTRADICTION = new Counts(0, 0, 1, 0, 0);
+            static final Counts DEPOSED = new Counts(0, 0, 0, 1, 0);
+            static final Counts EXECUTED = new Counts(0, 0, 0, 0, 1);
 
-            private Figures plus(Figures other) {
-                return new Figures(
+            private Counts plus(Counts other) {
+                return new Counts(
                         deviated + other.deviated,
                         refused + other.refused,
                         contradictions + other.contradictions,
@@ -133,12 +133,12 @@ public final class SimulationReport {
             }
         }
 
-        void count(String behaviour, Figures more) {
-            figures.merge(behaviour, more, Figures::plus);
+        void count(String behaviour, Counts more) {
+            counts.merge(behaviour, more, Counts::plus);
         }
 
         private void add(ByzantineTally other) {
-            other.figures.forEach(this::count);
+            other.counts.forEach(this::count);
             changed(other.changedFields);
         }
 
@@ -153,8 +153,8 @@ public final class SimulationReport {
         }
 
         /** By the name of the behaviour. */
-        public SortedMap<String, Figures> byBehaviour() {
-            return Collections.unmodifiableSortedMap(figures);
+        public SortedMap<String, Counts> byBehaviour() {
+            return Collections.unmodifiableSortedMap(counts);
         }
     }
 

@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.pbft.PbftFactory;
-import io.concordat.simulation.SimulationReport.ByzantineTally.Figures;
+import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import java.time.Duration;
@@ -24,12 +24,12 @@ class ByzantineSeedsTest {
                 .seeds(1, 2)
                 .run();
         report.orThrow();
-        Figures figures = report.byzantine().byBehaviour().get(kind.word());
-        assertThat(figures.deviated()).as("deviated").isPositive();
+        Counts counts = report.byzantine().byBehaviour().get(kind.word());
+        assertThat(counts.deviated()).as("deviated").isPositive();
         switch (kind.reaction()) {
-            case REFUSED -> assertThat(figures.refused()).as("refused").isPositive();
-            case EVIDENCE -> assertThat(figures.contradictions()).as("evidence").isPositive();
-            case OVERCOME -> assertThat(figures.executed()).as("executed").isPositive();
+            case REFUSED -> assertThat(counts.refused()).as("refused").isPositive();
+            case EVIDENCE -> assertThat(counts.contradictions()).as("evidence").isPositive();
+            case OVERCOME -> assertThat(counts.executed()).as("executed").isPositive();
         }
     }
 

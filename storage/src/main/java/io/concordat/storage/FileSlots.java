@@ -70,7 +70,7 @@ final class FileSlots implements SlotFile {
 
     /**
      * In nanoseconds; 0 where the file system does not store it. Java then returns the time of the last write, which
-     * is set to 0 first to tell the two apart.
+     * is set to 0 first to distinguish the two.
      */
     private static long created(Path file) throws IOException {
         Files.setLastModifiedTime(file, FileTime.fromMillis(0));

@@ -71,21 +71,21 @@ final class Seal {
         }
         TreeMap<String, Path> found = files(directory);
         for (String line : text.substring(TITLE.length()).lines().toList()) {
-            String[] words = line.split(" ");
-            String name = words[words.length - 1];
+            String[] fields = line.split(" ");
+            String name = fields[fields.length - 1];
             Path file = found.remove(name);
             if (file == null) {
                 return new Mismatch(name, 0, "the file is missing");
             }
             List<String> blocks = blocks(file);
-            for (int i = 0; i < Math.min(blocks.size(), words.length - 2); i++) {
-                if (!blocks.get(i).equals(words[i + 1])) {
+            for (int i = 0; i < Math.min(blocks.size(), fields.length - 2); i++) {
+                if (!blocks.get(i).equals(fields[i + 1])) {
                     String what = "the block of " + BLOCK + " bytes that begins here is not what was sealed";
                     return new Mismatch(name, (long) i * BLOCK, what);
                 }
             }
             long size = Files.size(file);
-            long sealed = Long.parseLong(words[0]);
+            long sealed = Long.parseLong(fields[0]);
             if (size != sealed) {
                 return new Mismatch(name, Math.min(size, sealed), "the file has " + size + " bytes, not " + sealed);
             }

@@ -84,9 +84,9 @@ class SealTest {
         }
         assertThat(records).contains("group 0 watermark");
         assertThat(records).filteredOn(r -> r.contains("record BATCH")).hasSizeGreaterThan(4);
-        try (StoredNode mended = StoredNode.next(data)) {
-            assertThat(mended.opened.recovery()).isEqualTo(new Recovery.Intact());
-            assertThat(mended.tail.index()).isEqualTo(121);
+        try (StoredNode repaired = StoredNode.next(data)) {
+            assertThat(repaired.opened.recovery()).isEqualTo(new Recovery.Intact());
+            assertThat(repaired.tail.index()).isEqualTo(121);
         }
     }
 
@@ -107,7 +107,7 @@ class SealTest {
     }
 
     @Test
-    void verifyingTellsWhatTheLogHoldsAndChangesNothing() throws Exception {
+    void verifyingReportsWhatTheLogHoldsAndChangesNothing() throws Exception {
         Path data = stopped();
         String before = everything(data);
         Verification verified = OfflineVerify.verify(data, Limits.DEFAULTS);

@@ -27,7 +27,7 @@ public final class Bench {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private final BenchPlan plan;
-    /** The first of them is asked for figures. */
+    /** The first of them is asked for statistics. */
     private final ClusterConnection connection;
 
     private final Load load;
@@ -48,7 +48,7 @@ public final class Bench {
         this.waiters = waiters;
     }
 
-    /** The figures, by the keys of the JSON result. */
+    /** The statistics, by the keys of the JSON result. */
     public Map<String, Object> run(Duration timeout) throws InterruptedException {
         load.open(timeout);
         Load.hold(connection.client(), held, waiters, timeout);
@@ -72,11 +72,11 @@ public final class Bench {
             }
         }
         load.close();
-        return figures(before, after, readBack, wrongKeys);
+        return statistics(before, after, readBack, wrongKeys);
     }
 
-    private Map<String, Object> figures(Moment before, Moment after, long readBack, int wrongKeys) {
-        ServerFigures servers = new ServerFigures(before.nodes, after.nodes);
+    private Map<String, Object> statistics(Moment before, Moment after, long readBack, int wrongKeys) {
+        ServerStatistics servers = new ServerStatistics(before.nodes, after.nodes);
         double seconds = (after.nanos - before.nanos) / 1e9;
         double measured = plan.duration().toNanos() / 1e9;
         double ops = Math.max(1, meter.completed.sum());
@@ -180,8 +180,8 @@ public final class Bench {
     }
 
     /** What the nodes did between two moments. A node that restarted in between counts from its restart. */
-    record ServerFigures(SortedMap<Integer, StatusReply> before, SortedMap<Integer, StatusReply> after) {
-        ServerFigures {
+    record ServerStatistics(SortedMap<Integer, StatusReply> before, SortedMap<Integer, StatusReply> after) {
+        ServerStatistics {
             before = new TreeMap<>(before);
             after = new TreeMap<>(after);
         }

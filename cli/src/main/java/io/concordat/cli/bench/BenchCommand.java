@@ -154,27 +154,27 @@ public final class BenchCommand extends ClientCommand {
                 : new Bench(plan, connections, held, waiters).run(target.timeout());
     }
 
-    private void print(Map<String, Object> figures) {
-        output.result(figures, text(figures));
-        requireReadBack(figures);
+    private void print(Map<String, Object> statistics) {
+        output.result(statistics, text(statistics));
+        requireReadBack(statistics);
     }
 
-    static void requireReadBack(Map<String, Object> figures) {
+    static void requireReadBack(Map<String, Object> statistics) {
         // One key may have lost what another one has gained, so the sums alone prove nothing.
-        boolean equal = Objects.equals(figures.get("acknowledged"), figures.get("readBack"));
-        if (figures.get("readBack") != null && (!equal || figures.containsKey("wrongKeys"))) {
+        boolean equal = Objects.equals(statistics.get("acknowledged"), statistics.get("readBack"));
+        if (statistics.get("readBack") != null && (!equal || statistics.containsKey("wrongKeys"))) {
             throw new CommandFailed(
                     ErrorCode.VERIFICATION_FAILED,
-                    "acknowledged " + figures.get("acknowledged") + ", read back " + figures.get("readBack")
-                            + (equal ? "; " + figures.get("wrongKeys") + " keys have another value" : ""),
+                    "acknowledged " + statistics.get("acknowledged") + ", read back " + statistics.get("readBack")
+                            + (equal ? "; " + statistics.get("wrongKeys") + " keys have another value" : ""),
                     "equal numbers");
         }
     }
 
-    private static String text(Map<String, Object> figures) {
+    private static String text(Map<String, Object> statistics) {
         StringBuilder out = new StringBuilder();
-        figures.forEach((key, value) -> out.append(String.format("%-22s %s%n", key, value)));
-        return out + Json.of(figures);
+        statistics.forEach((key, value) -> out.append(String.format("%-22s %s%n", key, value)));
+        return out + Json.of(statistics);
     }
 
     /** A size as configuration files have it, such as {@code 64KiB}; a bare number is bytes. */

@@ -89,10 +89,10 @@ final class LimiterBench {
                     allowedInAll.sum() + " requests were allowed",
                     "at most " + most + " under the stored limit");
         }
-        return figures(limit, seconds, most, workers);
+        return statistics(limit, seconds, most, workers);
     }
 
-    private Map<String, Object> figures(RateLimit limit, double seconds, long most, List<Worker> workers) {
+    private Map<String, Object> statistics(RateLimit limit, double seconds, long most, List<Worker> workers) {
         Histogram latency = new Histogram(3);
         workers.forEach(worker -> latency.add(worker.latency));
         ClusterFile cluster = connections.get(0).cluster();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures what this machine can do at best. The figures of a benchmark mean little without these. */
+/** Measures what this machine can do at best. The statistics of a benchmark mean little without these. */
 @Command(
         name = "yardstick",
         description = "Measure what this machine can do at best: sync, signature, round trip.",
@@ -41,14 +41,14 @@ public final class YardstickCommand extends ResultCommand {
         Ed25519Verifier verifier = new Ed25519Verifier();
         Bytes message = Bytes.wrap(new byte[200]);
         Bytes signature = signer.sign(message);
-        Map<String, Object> figures = Json.object("syncedWrite4KiBMicros", syncedWrite(location));
-        figures.put("signMicros", median(() -> signer.sign(message)));
-        figures.put("verifyMicros", median(() -> verifier.verify(signer.publicKey(), message, signature)));
-        figures.put("loopbackRoundTripMicros", loopback());
-        figures.put("cores", Runtime.getRuntime().availableProcessors());
+        Map<String, Object> statistics = Json.object("syncedWrite4KiBMicros", syncedWrite(location));
+        statistics.put("signMicros", median(() -> signer.sign(message)));
+        statistics.put("verifyMicros", median(() -> verifier.verify(signer.publicKey(), message, signature)));
+        statistics.put("loopbackRoundTripMicros", loopback());
+        statistics.put("cores", Runtime.getRuntime().availableProcessors());
         StringBuilder text = new StringBuilder();
-        figures.forEach((name, value) -> text.append(String.format("%-28s %s%n", name, value)));
-        output.result(figures, text.toString().stripTrailing());
+        statistics.forEach((name, value) -> text.append(String.format("%-28s %s%n", name, value)));
+        output.result(statistics, text.toString().stripTrailing());
         return 0;
     }
 

@@ -138,7 +138,7 @@ public final class JepsenCommand {
                 description = "New or empty (default jepsen/PROTOCOL-WORKLOAD-TIME here).")
         private @Nullable Path out;
 
-        /** The exit status, once it is known; for the hook that ends a process told to stop. */
+        /** The exit status, once it is known; for the hook that ends a process on a signal. */
         private volatile int status = ErrorCode.INTERNAL.exit();
 
         private final CountDownLatch finished = new CountDownLatch(1);

@@ -42,7 +42,7 @@ public final class NodeCommand extends ResultCommand {
     @Option(
             names = "--byzantine",
             paramLabel = "KIND",
-            description = "Be Byzantine, to test the others (pbft; needs --unsafe). Words or B1..B27, see docs.")
+            description = "Be Byzantine, to test the others (pbft; needs --unsafe). Names or B1..B27, see docs.")
     private @Nullable String byzantine;
 
     @Option(names = "--unsafe", description = "Confirms that this node is meant to be Byzantine.")
@@ -67,7 +67,7 @@ public final class NodeCommand extends ResultCommand {
         if (acceptMoved) {
             return accept();
         }
-        NodeMain.run(home, turn());
+        NodeMain.run(home, customizer());
         return 0;
     }
 
@@ -86,7 +86,7 @@ public final class NodeCommand extends ResultCommand {
         return 0;
     }
 
-    private UnaryOperator<HostSetup> turn() {
+    private UnaryOperator<HostSetup> customizer() {
         String kinds = byzantine;
         if (kinds == null) {
             return UnaryOperator.identity();

@@ -149,7 +149,7 @@ public final class SimCommand extends ResultCommand {
             names = "--byzantine",
             paramLabel = "all|LIST",
             description = {
-                "Byzantine replicas (pbft only): each does one of these, by word or as B1..B28;",
+                "Byzantine replicas (pbft only): each does one of these, by name or as B1..B28;",
                 "A+B is one replica that does both.",
                 "See docs/understand/simulator.md."
             })
@@ -198,7 +198,7 @@ public final class SimCommand extends ResultCommand {
         if (fields) {
             printFields(simulation, report);
         }
-        Map<String, Object> result = figures(simulation, report, wall);
+        Map<String, Object> result = statistics(simulation, report, wall);
         output.result(
                 result,
                 report.seeds() + " seeds, " + report.failures().size() + " failures, " + report.events() + " events, "
@@ -261,7 +261,7 @@ public final class SimCommand extends ResultCommand {
         }
     }
 
-    private Map<String, Object> figures(Simulation simulation, SimulationReport report, double wall) {
+    private Map<String, Object> statistics(Simulation simulation, SimulationReport report, double wall) {
         Map<String, Object> result = Json.object("protocol", group.protocol, "seeds", report.seeds());
         result.put("failures", report.failures().size());
         result.put("simulatedSeconds", report.simulatedSeconds());

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** What every node reports. */
 @Command(
         name = "status",
-        description = "One line per node: role, term, indexes, state hash, figures.",
+        description = "One line per node: role, term, indexes, state hash, metrics.",
         footer = {
             "",
             "Examples:",

@@ -37,7 +37,7 @@ abstract class LockRun extends ClientCommand {
 
     // One list, and not required: `lock` has subcommands that come without.
     @Parameters(paramLabel = "NAME -- COMMAND", arity = "0..*", description = "The lock, and what to run.")
-    private List<String> words = new ArrayList<>();
+    private List<String> arguments = new ArrayList<>();
 
     @Option(
             names = "--ttl",
@@ -59,7 +59,7 @@ abstract class LockRun extends ClientCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (words.size() < 2) {
+        if (arguments.size() < 2) {
             throw CommandFailed.usage("a lock and a command are needed", "concordat lock run NAME -- COMMAND");
         }
         if (ttl.toMillis() < 500) {
@@ -72,7 +72,7 @@ abstract class LockRun extends ClientCommand {
                 LockClient locks = new LockClient(connection.client(), options)) {
             Thread hook = new Thread(locks::close, "leave-the-queue");
             Runtime.getRuntime().addShutdownHook(hook);
-            HeldLock held = locks.acquire(new LockRequest(words.get(0), mode.need(), mode.wait, "run"));
+            HeldLock held = locks.acquire(new LockRequest(arguments.get(0), mode.need(), mode.wait, "run"));
             Target.removeHook(hook);
             return child(held);
         } catch (IllegalArgumentException e) {
@@ -86,7 +86,7 @@ abstract class LockRun extends ClientCommand {
     private int child(HeldLock held) throws InterruptedException {
         ChildGroup child;
         try {
-            child = ChildGroup.start(words.subList(1, words.size()), held);
+            child = ChildGroup.start(arguments.subList(1, arguments.size()), held);
         } catch (IOException e) {
             held.close();
             throw new CommandFailed("USAGE", String.valueOf(e.getMessage()), "a command that exists", "", 127);
@@ -95,7 +95,7 @@ abstract class LockRun extends ClientCommand {
         if (child.lost) {
             throw new CommandFailed(
                     ErrorCode.LOCK_LOST,
-                    words.get(0) + " could not be kept; the command was ended (" + status + ")",
+                    arguments.get(0) + " could not be kept; the command was ended (" + status + ")",
                     "");
         }
         held.close();
@@ -128,9 +128,9 @@ abstract class LockRun extends ClientCommand {
 
         static ChildGroup start(List<String> command, HeldLock held) throws IOException {
             boolean grouped = Files.isExecutable(SETSID);
-            List<String> words = new ArrayList<>(grouped ? List.of(SETSID.toString()) : List.of());
-            words.addAll(command);
-            ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
+            List<String> arguments = new ArrayList<>(grouped ? List.of(SETSID.toString()) : List.of());
+            arguments.addAll(command);
+            ProcessBuilder builder = new ProcessBuilder(arguments).inheritIO();
             builder.environment().put("CONCORDAT_FENCE", Long.toString(held.fence()));
             builder.environment().put("CONCORDAT_LOCK", held.name());
             return new ChildGroup(builder.start(), held, grouped);

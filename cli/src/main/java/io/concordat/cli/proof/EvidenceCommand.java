@@ -136,18 +136,18 @@ public final class EvidenceCommand {
         /** Checks each piece: a Byzantine node may invent evidence. */
         private void add(int node, List<Bytes> payloads) {
             for (Bytes payload : payloads) {
-                String flaw;
+                String error;
                 try {
                     Evidence evidence = rules.evidence(payload);
-                    flaw = rules.flaw(proofContext, evidence);
-                    if (flaw == null) {
+                    error = rules.validate(proofContext, evidence);
+                    if (error == null) {
                         keepers.computeIfAbsent(evidence, e -> new TreeSet<>()).add(node);
                         continue;
                     }
                 } catch (MalformedException e) {
-                    flaw = e.getMessage();
+                    error = e.getMessage();
                 }
-                Output.say("node " + node + " keeps something that is no evidence: " + flaw);
+                Output.say("node " + node + " keeps something that is no evidence: " + error);
             }
         }
 

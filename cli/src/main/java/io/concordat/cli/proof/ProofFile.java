@@ -118,8 +118,8 @@ final class ProofFile {
             } else if (expected.isMissingNode()) {
                 throw new NotProof(within + field, "this field is unknown");
             } else if (!expected.equals(value)) {
-                String flaw = value.isMissingNode() ? "it is missing" : "it is not what the signed parts say";
-                throw new NotProof(within + field, flaw);
+                String error = value.isMissingNode() ? "it is missing" : "it is not what the signed parts say";
+                throw new NotProof(within + field, error);
             }
         }
     }
@@ -130,13 +130,13 @@ final class ProofFile {
 
     private Map<String, Object> receipt(JsonNode in) throws NotProof {
         Receipt receipt = readReceipt(in);
-        String flaw = receiptCheck(cluster, proofContext(receipt.context())).flaw(receipt);
-        if (flaw != null) {
-            // A flaw begins with the field that is wrong.
-            int colon = flaw.indexOf(": ");
+        String error = receiptCheck(cluster, proofContext(receipt.context())).validate(receipt);
+        if (error != null) {
+            // An error begins with the field that is wrong.
+            int colon = error.indexOf(": ");
             throw colon < 0
-                    ? new NotProof("receipt", flaw)
-                    : new NotProof(flaw.substring(0, colon), flaw.substring(colon + 2));
+                    ? new NotProof("receipt", error)
+                    : new NotProof(error.substring(0, colon), error.substring(colon + 2));
         }
         Map<String, Object> out = Json.object("ok", true, "proves", "receipt");
         out.put("session", receipt.bundle().session().toHex());
@@ -167,9 +167,9 @@ final class ProofFile {
                 readSigned(in, "one"),
                 readSigned(in, "other"));
         mustEqual(parse(Json.of(write(evidence, context, cluster.protocol()))), "", in);
-        String flaw = protocol.proofs().flaw(proofContext(context), evidence);
-        if (flaw != null) {
-            throw new NotProof("evidence", flaw);
+        String error = protocol.proofs().validate(proofContext(context), evidence);
+        if (error != null) {
+            throw new NotProof("evidence", error);
         }
         Map<String, Object> out = Json.object("ok", true, "proves", "equivocation");
         out.putAll(statement(evidence));

@@ -192,15 +192,15 @@ class ClientCommandsTest {
         assertThat(cluster.json("bench --outstanding 1,8 --warmup 100ms --duration 200ms")
                         .exits(0)
                         .objects())
-                .extracting(figures -> figures.get("outstanding"))
+                .extracting(statistics -> statistics.get("outstanding"))
                 .hasToString("[1, 8]");
     }
 
     @Test
     void benchEndsWithOneObjectOfTheContractsKeys() {
         String bench = "bench --outstanding 16 --sessions 2 --payload 1KiB --keys 4 --warmup 200ms --duration 500ms";
-        Map<String, Object> figures = cluster.json(bench).exits(0).object();
-        assertThat(figures.keySet())
+        Map<String, Object> statistics = cluster.json(bench).exits(0).object();
+        assertThat(statistics.keySet())
                 .containsExactly(
                         "service",
                         "protocol",
@@ -229,18 +229,18 @@ class ClientCommandsTest {
                         "syncMicrosP50",
                         "otherLoadPercent",
                         "longestPauseMillis");
-        assertThat(((Map<?, ?>) figures.get("latencyMicros")).keySet()).hasToString("[p50, p99, p999, max]");
-        assertThat(figures).containsEntry("payloadBytes", 1_024L).containsEntry("tls", true);
-        assertThat(figures)
+        assertThat(((Map<?, ?>) statistics.get("latencyMicros")).keySet()).hasToString("[p50, p99, p999, max]");
+        assertThat(statistics).containsEntry("payloadBytes", 1_024L).containsEntry("tls", true);
+        assertThat(statistics)
                 .containsEntry("signed", true)
                 .containsEntry("sync", true)
                 .containsEntry("unknown", 0L);
-        assertThat((Long) figures.get("acknowledged")).isPositive().isEqualTo(figures.get("readBack"));
+        assertThat((Long) statistics.get("acknowledged")).isPositive().isEqualTo(statistics.get("readBack"));
 
-        String[] words = cluster.text("bench --service read --warmup 0s --duration 200ms --rate 100")
+        String[] lines = cluster.text("bench --service read --warmup 0s --duration 200ms --rate 100")
                 .exits(0)
                 .out()
                 .split("\n");
-        assertThat(JsonText.object(words[words.length - 1])).containsEntry("service", "read");
+        assertThat(JsonText.object(lines[lines.length - 1])).containsEntry("service", "read");
     }
 }

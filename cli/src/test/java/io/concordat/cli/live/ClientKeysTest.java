@@ -36,7 +36,7 @@ class ClientKeysTest {
             publish(cluster, newClient);
             cluster.json("counter add x").exits(0);
             assertThat(value(newClient, "counter add x")).isEqualTo("3");
-            Ran.json(words("snapshot save", newClient)).exits(0);
+            Ran.json(arguments("snapshot save", newClient)).exits(0);
             cluster.json("snapshot save").exits(8);
 
             change(cluster, nodes, newClient, old + "\", \"" + added, added);
@@ -69,10 +69,10 @@ class ClientKeysTest {
 
     private static String value(Path directory, String command) {
         return String.valueOf(
-                Ran.json(words(command, directory)).exits(0).object().get("value"));
+                Ran.json(arguments(command, directory)).exits(0).object().get("value"));
     }
 
-    private static String[] words(String command, Path directory) {
+    private static String[] arguments(String command, Path directory) {
         return (command + " --timeout 30s --cluster " + directory).split(" ");
     }
 }

@@ -45,9 +45,9 @@ class FullDiskTest {
         }
     }
 
-    private static boolean done(String... words) throws Exception {
+    private static boolean done(String... arguments) throws Exception {
         try {
-            Process process = new ProcessBuilder(words)
+            Process process = new ProcessBuilder(arguments)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();

@@ -122,7 +122,7 @@ class LockCommandsTest {
         }
     }
 
-    private static Process process(String... words) throws IOException {
+    private static Process process(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(interruptible());
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -130,7 +130,7 @@ class LockCommandsTest {
                 System.getProperty("java.class.path"),
                 "io.concordat.cli.Main",
                 "lock"));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         command.addAll(List.of("--cluster", cluster.directory().toString()));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -187,8 +187,8 @@ class LockCommandsTest {
         assertThat(cluster.json("lock info job").object()).containsEntry("holders", List.of());
     }
 
-    private static int ran(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
+    private static int ran(String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(2, List.of("--cluster", cluster.directory().toString()));
         return Ran.concordat(all.toArray(String[]::new)).exit();
     }

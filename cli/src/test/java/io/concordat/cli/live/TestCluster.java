@@ -18,10 +18,10 @@ final class TestCluster implements AutoCloseable {
     /** Makes and starts it. */
     TestCluster(Path directory, int nodes, String... options) throws StartRefused {
         this.directory = directory;
-        List<String> words = new ArrayList<>(List.of("init", directory.toString(), "--nodes", "" + nodes));
-        words.addAll(List.of("--base-port", "" + PortAllocator.freeRun(10 * nodes)));
-        words.addAll(List.of(options));
-        Ran.concordat(words.toArray(String[]::new)).exits(0);
+        List<String> arguments = new ArrayList<>(List.of("init", directory.toString(), "--nodes", "" + nodes));
+        arguments.addAll(List.of("--base-port", "" + PortAllocator.freeRun(10 * nodes)));
+        arguments.addAll(List.of(options));
+        Ran.concordat(arguments.toArray(String[]::new)).exits(0);
         for (int node = 1; node <= nodes; node++) {
             start(node);
         }
@@ -60,14 +60,14 @@ final class TestCluster implements AutoCloseable {
 
     /** A command of this cluster, with {@code -o json}. */
     Ran json(String command) {
-        return Ran.json(words(command));
+        return Ran.json(arguments(command));
     }
 
     Ran text(String command) {
-        return Ran.concordat(words(command));
+        return Ran.concordat(arguments(command));
     }
 
-    private String[] words(String command) {
+    private String[] arguments(String command) {
         return (command + " --cluster " + directory).split(" ");
     }
 

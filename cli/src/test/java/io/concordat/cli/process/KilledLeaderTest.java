@@ -85,11 +85,11 @@ class KilledLeaderTest {
 
         shell.concordat("cluster up c").exits(0);
         long deadline = System.nanoTime() + CATCH_UP_NANOS;
-        while (told(leader, "has recovered its state") == 0) {
+        while (countLogLines(leader, "has recovered its state") == 0) {
             assertThat(System.nanoTime()).as("the lost state is recovered").isLessThan(deadline);
         }
-        assertThat(told(leader, "has recovered its state")).isEqualTo(1);
-        assertThat(told(leader, "lost its disk state"))
+        assertThat(countLogLines(leader, "has recovered its state")).isEqualTo(1);
+        assertThat(countLogLines(leader, "lost its disk state"))
                 .as("however often its degree changes")
                 .isEqualTo(1);
     }
@@ -143,9 +143,9 @@ class KilledLeaderTest {
     }
 
     /** Lines of the node's log that say so. */
-    private long told(long node, String words) throws Exception {
+    private long countLogLines(long node, String text) throws Exception {
         return shell.concordat("cluster logs c " + node + " -o json").exits(0).objects().stream()
-                .filter(line -> ((String) line.get("line")).contains(words))
+                .filter(line -> ((String) line.get("line")).contains(text))
                 .count();
     }
 

@@ -14,7 +14,7 @@ public sealed interface Verdict {
     /**
      * No order explains the results of the operations up to the return of {@code culprit}.
      *
-     * @param reason in words; may be empty
+     * @param reason as text; may be empty
      */
     record Invalid(Operation culprit, String reason, String engine) implements Verdict {}
 

@@ -23,7 +23,7 @@ public record Window<S>(List<Problem<S>> entries, Operation culprit, String conf
         return !confirmedBy.isEmpty();
     }
 
-    /** The possible states before it, in words. */
+    /** The possible states before it, as text. */
     public List<String> states() {
         return entries.stream()
                 .map(e -> e.model().describe(e.initial()))

@@ -90,7 +90,7 @@ public record Operation(
         return new MalformedHistoryException("a " + model + " has no operation :" + f);
     }
 
-    /** In words: {@code 3: cas [1 2] -> ok}. */
+    /** As text: {@code 3: cas [1 2] -> ok}. */
     public String describe() {
         String asked = process + ": " + f + (argument == null ? "" : " " + Edn.write(argument))
                 + (key == null ? "" : " of " + Edn.write(key));

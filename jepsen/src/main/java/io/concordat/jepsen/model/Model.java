@@ -65,7 +65,7 @@ public interface Model<S> {
         return false;
     }
 
-    /** In words. */
+    /** As text. */
     default String describe(S state) {
         return String.valueOf(state);
     }

@@ -16,11 +16,11 @@ final class LinkFaults {
     private LinkFaults() {}
 
     private interface Beginning {
-        /** Returns what was struck, in words; empty when the target is not free. */
+        /** Returns what was struck, as text; empty when the target is not free. */
         Optional<String> begin(NemesisContext context, String target) throws IOException, InterruptedException;
     }
 
-    /** Only one fault holds the links at a time, so that its effect can be told from that of others. */
+    /** Only one fault holds the links at a time, so that its effect can be distinguished from that of others. */
     private static Nemesis links(String name, String description, Beginning beginning) {
         return Nemesis.of(name, description, (context, target) -> {
             if (context.nodes().size() < 2 || !context.takeLinks()) {
@@ -30,7 +30,7 @@ final class LinkFaults {
             if (struck.isEmpty()) {
                 context.releaseLinks();
             }
-            return struck.map(words -> new Fault(words, context::releaseLinks));
+            return struck.map(affected -> new Fault(affected, context::releaseLinks));
         });
     }
 

@@ -77,9 +77,9 @@ final class Namespaces implements Addresses, AutoCloseable {
         ip("link", "set", bridge, "up");
     }
 
-    private static void ip(String... words) throws IOException {
+    private static void ip(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("ip"));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         Machine.run(command);
     }
 

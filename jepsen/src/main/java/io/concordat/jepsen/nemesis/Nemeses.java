@@ -79,7 +79,7 @@ public final class Nemeses {
 
     /**
      * Parses a list such as {@code kill,pause:leader,partition}. {@code all} is every nemesis that works on this
-     * machine with this protocol. Throws {@link IllegalArgumentException} that names the possible words.
+     * machine with this protocol. Throws {@link IllegalArgumentException} that names the possible values.
      */
     public static List<Selection> select(String list, String protocol) {
         if (list.equals("all")) {
@@ -92,9 +92,9 @@ public final class Nemeses {
         }
         List<Selection> chosen = new ArrayList<>();
         for (String part : list.split(",")) {
-            String[] words = part.strip().split(":", 2);
-            if (!words[0].isEmpty() && !words[0].equals("none")) {
-                chosen.add(select(words[0], words.length < 2 ? "" : words[1], protocol));
+            String[] fields = part.strip().split(":", 2);
+            if (!fields[0].isEmpty() && !fields[0].equals("none")) {
+                chosen.add(select(fields[0], fields.length < 2 ? "" : fields[1], protocol));
             }
         }
         return chosen;

@@ -26,8 +26,8 @@ public record Nemesis(
         return new Nemesis(name, description, List.of(), List.of("raft", "pbft"), List.of(), injection);
     }
 
-    Nemesis withTargets(String... words) {
-        return new Nemesis(name, description, List.of(words), protocols, needs, injection);
+    Nemesis withTargets(String... choices) {
+        return new Nemesis(name, description, List.of(choices), protocols, needs, injection);
     }
 
     Nemesis onlyFor(String protocol) {
@@ -58,7 +58,7 @@ public record Nemesis(
     /**
      * A fault that has begun.
      *
-     * @param target what it has struck, in words
+     * @param target what it has struck, as text
      * @param healing ends it; called once
      * @param signs how often it showed elsewhere than in the clients' results, such as in the logs of other nodes;
      *     asked after the healing

@@ -250,7 +250,7 @@ public final class NemesisContext {
 
     /**
      * The nodes that may have lost state. A node with an empty disk looks new, and reports no recovery, until another
-     * node tells it that it existed before. So it counts as recovered only when it has also executed an entry newer
+     * node reports that it existed before. So it counts as recovered only when it has also executed an entry newer
      * than everything executed before the damage.
      */
     static final class DamagedNodes {

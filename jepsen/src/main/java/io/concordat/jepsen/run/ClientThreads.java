@@ -125,7 +125,7 @@ final class ClientThreads implements NemesisContext.Clients, AutoCloseable {
                     client.close();
                 }
             } catch (CompletionException e) {
-                log.trouble("no session: " + e.getMessage());
+                log.clientError("no session: " + e.getMessage());
                 stop.await(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
             }
         }

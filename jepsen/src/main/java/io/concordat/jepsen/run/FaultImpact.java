@@ -30,7 +30,7 @@ public final class FaultImpact {
      * One fault of a run.
      *
      * @param nemesis its name
-     * @param target what it struck, in words
+     * @param target what it struck, as text
      * @param from nanoseconds since the run began
      * @param to when it was healed
      * @param signs how often it showed elsewhere than in the clients' results

@@ -37,10 +37,10 @@ final class FinalChecks {
     /**
      * What was found.
      *
-     * @param trouble why the phase did not finish; empty when it did
+     * @param failure why the phase did not finish; empty when it did
      * @param hashes of every node's state at {@code index}
      */
-    record Findings(String trouble, long index, Map<Integer, String> hashes) {
+    record Findings(String failure, long index, Map<Integer, String> hashes) {
         boolean statesDiffer() {
             return hashes.values().stream().distinct().count() > 1;
         }
@@ -63,8 +63,8 @@ final class FinalChecks {
         return compareStates(System.nanoTime() + LIMIT.toNanos());
     }
 
-    private static Findings unfinished(String trouble) {
-        return new Findings(trouble, 0, Map.of());
+    private static Findings unfinished(String failure) {
+        return new Findings(failure, 0, Map.of());
     }
 
     private boolean readBack(long deadline) throws InterruptedException {

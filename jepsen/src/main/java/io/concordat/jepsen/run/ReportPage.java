@@ -56,9 +56,9 @@ final class ReportPage {
             ViolationPage.write(result.window(), out);
         }
         diagrams();
-        if (!result.troubles().isEmpty()) {
-            out.add("<h2>Errors that clients received</h2>\n<table id=\"troubles\">\n");
-            result.troubles().forEach((why, count) -> out.add("<tr><td>%d</td><td>%s</td></tr>\n", count, why));
+        if (!result.clientErrors().isEmpty()) {
+            out.add("<h2>Errors that clients received</h2>\n<table id=\"client-errors\">\n");
+            result.clientErrors().forEach((why, count) -> out.add("<tr><td>%d</td><td>%s</td></tr>\n", count, why));
             out.add("</table>\n");
         }
         return out.page(title);
@@ -280,11 +280,11 @@ final class ReportPage {
                 double x = LEFT + (call.from() - origin) / scale;
                 double length = Math.max(3, (end(call) - call.from()) / scale);
                 int top = rows.getOrDefault(call.invocation().process(), 0) * ROW;
-                String words = describe(call);
+                String description = describe(call);
                 out.add(
                         "<g><title>%s</title><rect x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\" fill=\"%s\"/>"
                                 + "<text x=\"%.1f\" y=\"%d\">%s</text></g>\n",
-                        words,
+                        description,
                         x,
                         top + 3,
                         length,
@@ -292,7 +292,7 @@ final class ReportPage {
                         colour(call.end()),
                         x + 2,
                         top + 15,
-                        length > words.length() * 7 ? words : "");
+                        length > description.length() * 7 ? description : "");
             }
             out.add("</svg></div>\n");
         }

@@ -15,7 +15,7 @@ final class RunLog implements OperationRecorder.Log {
     private final List<HistoryEvent> events = new ArrayList<>();
     private final List<FaultSpan> faults = new ArrayList<>();
     private final List<String> defects = new ArrayList<>();
-    private final TreeMap<String, Integer> troubles = new TreeMap<>();
+    private final TreeMap<String, Integer> clientErrors = new TreeMap<>();
 
     /** Converts a moment of {@link System#nanoTime}. */
     long sinceStart(long nanoTime) {
@@ -33,9 +33,9 @@ final class RunLog implements OperationRecorder.Log {
     }
 
     @Override
-    public synchronized void trouble(String reason) {
+    public synchronized void clientError(String reason) {
         // Numbers differ between two cases of one kind.
-        troubles.merge(reason.replaceAll("[0-9]+", "N"), 1, Integer::sum);
+        clientErrors.merge(reason.replaceAll("[0-9]+", "N"), 1, Integer::sum);
     }
 
     synchronized void fault(FaultSpan span) {
@@ -67,7 +67,7 @@ final class RunLog implements OperationRecorder.Log {
     }
 
     /** Why operations failed or had no answer, and how often. */
-    synchronized Map<String, Integer> troubles() {
-        return new TreeMap<>(troubles);
+    synchronized Map<String, Integer> clientErrors() {
+        return new TreeMap<>(clientErrors);
     }
 }

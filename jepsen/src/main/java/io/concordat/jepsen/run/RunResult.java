@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * The result of a run.
  *
  * @param validity valid only if the history is linearizable, everything could be read back and all states are equal
- * @param reasons why it is not valid, in words, the history's first; empty for a valid one
+ * @param reasons why it is not valid, as text, the history's first; empty for a valid one
  * @param history all events in the order of time
  * @param judgement of the history alone
  * @param window what refutes it, where one was found
  * @param hashes of the nodes' states at one index; empty when they did not reach one
  * @param counts the effects of the faults, by nemesis
- * @param troubles why operations failed or had no answer, and how often
+ * @param clientErrors why operations failed or had no answer, and how often
  */
 public record RunResult(
         RunPlan plan,
@@ -36,7 +36,7 @@ public record RunResult(
         Map<Integer, String> hashes,
         List<FaultSpan> faults,
         Map<String, FaultImpact.Count> counts,
-        Map<String, Integer> troubles,
+        Map<String, Integer> clientErrors,
         double seconds) {
 
     public int operations() {
@@ -65,10 +65,10 @@ public record RunResult(
         }
     }
 
-    private Map<String, Integer> byNemesis(Function<FaultImpact.Count, Integer> figure) {
-        Map<String, Integer> figures = new TreeMap<>();
-        counts.forEach((name, count) -> figures.put(name, figure.apply(count)));
-        return figures;
+    private Map<String, Integer> byNemesis(Function<FaultImpact.Count, Integer> statistic) {
+        Map<String, Integer> statistics = new TreeMap<>();
+        counts.forEach((name, count) -> statistics.put(name, statistic.apply(count)));
+        return statistics;
     }
 
     /** As {@code concordat jepsen run} prints it. */

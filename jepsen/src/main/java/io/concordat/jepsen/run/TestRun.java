@@ -60,10 +60,10 @@ public final class TestRun {
     /** Reports progress, on several threads. Must not block. */
     public interface Listener {
         /** Starting, running, healing, checking. */
-        default void phase(String words) {}
+        default void phase(String description) {}
 
         /** A fault began or ended. */
-        default void fault(String words) {}
+        default void fault(String description) {}
 
         /** About once a second while clients work. */
         default void progress(long millis, int operations) {}
@@ -251,7 +251,7 @@ public final class TestRun {
                 end.hashes(),
                 log.faults(),
                 counts,
-                log.troubles(),
+                log.clientErrors(),
                 (System.nanoTime() - began) / 1e9);
     }
 
@@ -275,8 +275,8 @@ public final class TestRun {
             reasons.add("the history could not be decided: " + unknown.cause());
         }
         reasons.addAll(log.defects());
-        if (!end.trouble().isEmpty()) {
-            reasons.add(end.trouble());
+        if (!end.failure().isEmpty()) {
+            reasons.add(end.failure());
         }
         // A run in which nothing was done is no proof.
         Set<String> answered = history.operations().stream()
@@ -288,10 +288,10 @@ public final class TestRun {
                 .distinct()
                 .filter(f -> !answered.contains(f))
                 .forEach(f -> reasons.add("no '" + f + "' was answered"
-                        + log.troubles().keySet().stream()
-                                .filter(trouble -> trouble.startsWith(f + " "))
+                        + log.clientErrors().keySet().stream()
+                                .filter(error -> error.startsWith(f + " "))
                                 .findFirst()
-                                .map(trouble -> ": " + trouble)
+                                .map(error -> ": " + error)
                                 .orElse("")));
         return reasons;
     }

@@ -71,7 +71,7 @@ public final class LockWorkload implements ClusterWorkload {
     }
 
     /**
-     * What a client asks for, and how the history tells it.
+     * What a client asks for, and how the history records it.
      *
      * @param value of the calls: the owner, or the number of permits
      */

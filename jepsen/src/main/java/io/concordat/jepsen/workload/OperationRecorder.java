@@ -24,7 +24,7 @@ public final class OperationRecorder {
         void event(HistoryEvent event);
 
         /** Why an operation failed or had no answer. */
-        void trouble(String reason);
+        void clientError(String reason);
     }
 
     /** Blocks while a fault pauses the client. */
@@ -91,13 +91,13 @@ public final class OperationRecorder {
 
         /** It certainly had no effect. */
         public void fail(String reason) {
-            log.trouble(call.f() + " failed: " + reason);
+            log.clientError(call.f() + " failed: " + reason);
             end(HistoryEvent.Type.FAIL, call.value(), now());
         }
 
         /** It may have had an effect, or may have one later. */
         public void unknown(String reason) {
-            log.trouble(call.f() + " unknown: " + reason);
+            log.clientError(call.f() + " unknown: " + reason);
             end(HistoryEvent.Type.INFO, call.value(), now());
             process += clients;
         }

@@ -45,11 +45,11 @@ public final class RegisterService implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
-        String[] words = command.bytes().toUtf8().split(" ");
-        if (words[0].equals("cas") && !words[2].equals(value(words[1]))) {
+        String[] fields = command.bytes().toUtf8().split(" ");
+        if (fields[0].equals("cas") && !fields[2].equals(value(fields[1]))) {
             return DIFFERENT;
         }
-        Objects.requireNonNull(values).put(words[1], words[words.length - 1]);
+        Objects.requireNonNull(values).put(fields[1], fields[fields.length - 1]);
         return DONE;
     }
 

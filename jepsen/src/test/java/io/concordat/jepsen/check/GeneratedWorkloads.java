@@ -218,7 +218,7 @@ public final class GeneratedWorkloads {
         return (long) r.nextInt(VALUES);
     }
 
-    private static String pick(Random r, String... words) {
-        return words[r.nextInt(words.length)];
+    private static String pick(Random r, String... choices) {
+        return choices[r.nextInt(choices.length)];
     }
 }

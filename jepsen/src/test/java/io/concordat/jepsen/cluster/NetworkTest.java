@@ -59,7 +59,7 @@ class NetworkTest {
     }
 
     @Test
-    void whatIsSentOverACutCableArrivesWhenItIsMended() throws IOException {
+    void whatIsSentOverACutCableArrivesWhenItIsRepaired() throws IOException {
         network.set("a", "b", LinkConditions.CUT);
         passes(accepted, dialler, 1);
         send(dialler, new byte[] {7});

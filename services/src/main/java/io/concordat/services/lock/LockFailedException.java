@@ -18,12 +18,12 @@ public final class LockFailedException extends RuntimeException {
     }
 
     LockFailedException(List<LockReply.Step> cycle) {
-        super(ErrorCode.DEADLOCK + ": " + words(cycle));
+        super(ErrorCode.DEADLOCK + ": " + describe(cycle));
         this.code = ErrorCode.DEADLOCK;
         this.cycle = List.copyOf(cycle);
     }
 
-    private static String words(List<LockReply.Step> cycle) {
+    private static String describe(List<LockReply.Step> cycle) {
         return String.join(", ", cycle.stream().map(LockReply.Step::toString).toList());
     }
 

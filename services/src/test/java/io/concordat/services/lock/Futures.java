@@ -27,7 +27,7 @@ final class Futures {
                     + queues.stream().mapToInt(List::size).sum());
             for (int l = 0; l < held.length; l++) {
                 for (int permits : held[l]) {
-                    // Needs are 1 to 100 or all, so that a byte tells them apart.
+                    // Needs are 1 to 100 or all, so that a byte distinguishes them.
                     key.put((byte) permits);
                 }
                 queues.get(l).forEach(w -> key.put((byte) (w.owner + 1)));

@@ -40,8 +40,8 @@ class LocksTest {
     private Moment moment(Bytes session, Bytes bytes) {
         return new Moment(bytes, session, now, (to, event) -> {
             try {
-                LockEvent told = LockMessages.decodeEvent(event);
-                events.add(who(to) + " " + told.getClass().getSimpleName());
+                LockEvent decoded = LockMessages.decodeEvent(event);
+                events.add(who(to) + " " + decoded.getClass().getSimpleName());
             } catch (MalformedException e) {
                 throw new AssertionError(e);
             }

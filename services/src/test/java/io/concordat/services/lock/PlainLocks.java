@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The rules of the lock service told as plainly as can be, for few owners and locks; the machine is compared with it.
+ * The rules of the lock service in their simplest form, for few owners and locks; the machine is compared with it.
  * Owners, locks and sessions are numbers; session {@code o / 2} has owner {@code o}.
  */
 final class PlainLocks {
@@ -26,7 +26,7 @@ final class PlainLocks {
             long ticket, long position, int owner, int asker, int permits, long timeToLive, long deadline, long id) {}
 
     /** @param kind G granted, T timed out, O owner gone, L lost */
-    record Told(char kind, int session, long ticket, long fence, int levels, long deadline) {}
+    record Emitted(char kind, int session, long ticket, long fence, int levels, long deadline) {}
 
     /** @param kind H held, Q queued, D deadlock, R released, or a refusal's name */
     record Answer(String kind, long number, int levels, long deadline) {
@@ -38,7 +38,7 @@ final class PlainLocks {
     final List<TreeMap<Integer, Held>> holds = new ArrayList<>();
     final List<List<Waits>> queues = new ArrayList<>();
     final int[] size;
-    final List<Told> told = new ArrayList<>();
+    final List<Emitted> events = new ArrayList<>();
     private long counter;
     long now;
 
@@ -190,7 +190,7 @@ final class PlainLocks {
                     : served.stream().mapToLong(Waits::timeToLive).max().orElseThrow();
             int level = 0;
             for (Waits w : served) {
-                told.add(new Told('G', w.asker, w.ticket, held.fence, ++level, held.deadline));
+                events.add(new Emitted('G', w.asker, w.ticket, held.fence, ++level, held.deadline));
             }
         }
     }
@@ -230,13 +230,13 @@ final class PlainLocks {
         for (int owner : new TreeSet<>(holds.get(lock).keySet())) {
             if (holds.get(lock).get(owner).fence == number) {
                 holds.get(lock).remove(owner);
-                told.add(new Told('L', owner / 2, 0, number, 0, 0));
+                events.add(new Emitted('L', owner / 2, 0, number, 0, 0));
             }
         }
         for (Waits w : List.copyOf(queues.get(lock))) {
             if (w.ticket == number) {
                 queues.get(lock).remove(w);
-                told.add(new Told('T', w.asker, w.ticket, 0, 0, 0));
+                events.add(new Emitted('T', w.asker, w.ticket, 0, 0, 0));
             }
         }
     }
@@ -246,7 +246,7 @@ final class PlainLocks {
             queues.get(l).removeIf(w -> w.asker == session);
             queues.get(l).stream()
                     .filter(w -> w.owner / 2 == session)
-                    .forEach(w -> told.add(new Told('O', w.asker, w.ticket, 0, 0, 0)));
+                    .forEach(w -> events.add(new Emitted('O', w.asker, w.ticket, 0, 0, 0)));
             queues.get(l).removeIf(w -> w.owner / 2 == session);
             holds.get(l).keySet().removeIf(o -> o / 2 == session);
         }

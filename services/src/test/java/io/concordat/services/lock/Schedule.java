@@ -30,7 +30,7 @@ final class Schedule {
     private final int locks;
     private final PlainLocks plain;
     private final MerkleState state = new MerkleState();
-    private final List<PlainLocks.Told> emitted = new ArrayList<>();
+    private final List<PlainLocks.Emitted> emitted = new ArrayList<>();
     private final int[] sizes;
     private Locks machine = new Locks(LockLimits.DEFAULTS);
     private long acquisitions;
@@ -221,14 +221,14 @@ final class Schedule {
     }
 
     private void compareEvents(Object after) {
-        if (emitted.equals(plain.told)) {
+        if (emitted.equals(plain.events)) {
             emitted.clear();
-            plain.told.clear();
+            plain.events.clear();
             return;
         }
-        assertThat(emitted).as("%s", after).containsExactlyInAnyOrderElementsOf(plain.told);
+        assertThat(emitted).as("%s", after).containsExactlyInAnyOrderElementsOf(plain.events);
         emitted.clear();
-        plain.told.clear();
+        plain.events.clear();
     }
 
     private void compareInfo(int lock) {
@@ -303,12 +303,12 @@ final class Schedule {
         }
         assertThat(plain.now).isEqualTo(event.clusterNanos());
         if (event instanceof LockEvent.Granted g) {
-            emitted.add(new PlainLocks.Told('G', session, g.ticket(), g.fence(), g.holds(), g.deadline()));
+            emitted.add(new PlainLocks.Emitted('G', session, g.ticket(), g.fence(), g.holds(), g.deadline()));
         } else if (event instanceof LockEvent.GaveUp g) {
             char why = g.why() == LockEvent.Why.TIMED_OUT ? 'T' : 'O';
-            emitted.add(new PlainLocks.Told(why, session, g.ticket(), 0, 0, 0));
+            emitted.add(new PlainLocks.Emitted(why, session, g.ticket(), 0, 0, 0));
         } else if (event instanceof LockEvent.Lost lost) {
-            emitted.add(new PlainLocks.Told('L', session, 0, lost.fence(), 0, 0));
+            emitted.add(new PlainLocks.Emitted('L', session, 0, lost.fence(), 0, 0));
         }
     }
 }

@@ -51,7 +51,7 @@ public final class Shrinker {
             }
             reduce(() -> faults, fewer -> fails(time, fewer, messages));
             reduce(() -> messages, fewer -> fails(time, faults, fewer));
-            // A violation during the recovery does not tell when its cause happened.
+            // A violation during the recovery does not show when its cause happened.
             if (time.toSeconds() >= 1 && inTime()) {
                 fails(Duration.ofMillis(time.toMillis() / 2), faults, messages);
             }

@@ -104,7 +104,7 @@ final class ObservedLocks implements StateMachine {
     }
 
     /** Call this before the grants that follow from the event. */
-    private void told(LockEvent event, Bytes session) {
+    private void onEvent(LockEvent event, Bytes session) {
         if (event instanceof LockEvent.Granted granted) {
             tally.grants++;
             Bytes lock = tickets.getOrDefault(granted.ticket(), Bytes.utf8("?"));
@@ -160,7 +160,7 @@ final class ObservedLocks implements StateMachine {
         public void emit(Bytes session, Bytes event) {
             try {
                 if (!blind) {
-                    told(LockMessages.decodeEvent(event), session);
+                    onEvent(LockMessages.decodeEvent(event), session);
                 }
             } catch (MalformedException e) {
                 throw new AssertionError(e);

@@ -82,7 +82,7 @@ public final class GroupMachine {
     }
 
     /** Reports the index of this state to {@code feed}, if there is one, and everything executed from now on. */
-    public void tellChanges(@Nullable ChangeFeed feed) {
+    public void publishChangesTo(@Nullable ChangeFeed feed) {
         changes = feed;
         if (feed != null) {
             feed.restarted(facts.index());
@@ -228,37 +228,37 @@ public final class GroupMachine {
     }
 
     /**
-     * Whether {@code batch} executes within microseconds: it holds only {@link StateMachine#brief brief} commands, and
+     * Whether {@code batch} executes within microseconds: it holds only {@link StateMachine#isFast fast} commands, and
      * no timer is due at its time.
      */
-    public boolean brief(Batch batch) {
+    public boolean isFast(Batch batch) {
         if (batch.membership() != null || batch.proposedNanos() >= nextDeadline()) {
             return false;
         }
         for (Bundle bundle : batch.bundles()) {
-            if (bundle.kind() != Bundle.Kind.COMMANDS || !brief(bundle)) {
+            if (bundle.kind() != Bundle.Kind.COMMANDS || !isFast(bundle)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean brief(Bundle bundle) {
+    private boolean isFast(Bundle bundle) {
         try {
-            return bundle.commands().stream().allMatch(user::brief);
+            return bundle.commands().stream().allMatch(user::isFast);
         } catch (MalformedException e) {
             return true; // refused without execution
         }
     }
 
-    /** As {@link StateMachine#figures}; empty when the machine throws. */
-    public SortedMap<String, Long> figures() {
-        return user.figures();
+    /** As {@link StateMachine#metrics}; empty when the machine throws. */
+    public SortedMap<String, Long> metrics() {
+        return user.metrics();
     }
 
-    /** As {@link StateMachine#brief}. */
-    public boolean brief(Bytes query) {
-        return user.brief(query);
+    /** As {@link StateMachine#isFast}. */
+    public boolean isFast(Bytes query) {
+        return user.isFast(query);
     }
 
     /**

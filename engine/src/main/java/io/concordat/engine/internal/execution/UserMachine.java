@@ -66,17 +66,17 @@ final class UserMachine {
         return machine;
     }
 
-    SortedMap<String, Long> figures() {
+    SortedMap<String, Long> metrics() {
         try {
-            return machine.figures();
+            return machine.metrics();
         } catch (RuntimeException e) {
             return Collections.emptySortedMap();
         }
     }
 
-    /** As {@link StateMachine#brief}; false when the machine throws. */
-    boolean brief(Bytes request) {
-        return answer(request, machine::brief);
+    /** As {@link StateMachine#isFast}; false when the machine throws. */
+    boolean isFast(Bytes request) {
+        return answer(request, machine::isFast);
     }
 
     private static boolean answer(Bytes request, Predicate<Bytes> question) {

@@ -103,15 +103,15 @@ public final class LogAudit {
         return audit;
     }
 
-    /** A forged log may be flawless for members with forged keys, so the keys must come from outside the log. */
+    /** A forged log may be valid for members with forged keys, so the keys must come from outside the log. */
     private static void mustBeKnown(@Nullable Membership known, Membership found, int group) throws StorageException {
         if (known != null && !known.withoutClients().equals(found)) {
             throw refuted(group, RecordKind.BATCH, 1, "its members are not those of the cluster's file");
         }
     }
 
-    private static StorageException refuted(int group, RecordKind kind, long index, String flaw) {
-        return StorageException.failed(StoredRecord.name(group, kind, index) + ": " + flaw, null);
+    private static StorageException refuted(int group, RecordKind kind, long index, String error) {
+        return StorageException.failed(StoredRecord.name(group, kind, index) + ": " + error, null);
     }
 
     /** The members that the first entry names. The chain proves that it is the first entry of this cluster. */
@@ -164,18 +164,18 @@ public final class LogAudit {
         void ownRecords() throws StorageException {
             for (RecordKind kind : List.of(RecordKind.OWN_MESSAGE, RecordKind.BODY, RecordKind.EVIDENCE)) {
                 each(kind, 0, RecordFormat.endOf(group, kind), put -> {
-                    String flaw = examination.record(put);
-                    if (flaw != null) {
-                        throw refuted(group, kind, put.key().index(), flaw);
+                    String error = examination.record(put);
+                    if (error != null) {
+                        throw refuted(group, kind, put.key().index(), error);
                     }
                 });
             }
         }
 
         void snapshot(SnapshotId id) throws StorageException {
-            String flaw = examination.snapshot(id);
-            if (flaw != null) {
-                throw refuted(group, RecordKind.SNAPSHOT_MARK, 0, flaw);
+            String error = examination.snapshot(id);
+            if (error != null) {
+                throw refuted(group, RecordKind.SNAPSHOT_MARK, 0, error);
             }
         }
 
@@ -189,9 +189,9 @@ public final class LogAudit {
 
         void end(LogTail tail) throws StorageException {
             judge();
-            String flaw = examination.end(tail);
-            if (flaw != null) {
-                throw refuted(group, RecordKind.BATCH, tail.index(), flaw);
+            String error = examination.end(tail);
+            if (error != null) {
+                throw refuted(group, RecordKind.BATCH, tail.index(), error);
             }
             each(RecordKind.CERTIFICATE, tail.index() + 1, RecordFormat.endOf(group, RecordKind.CERTIFICATE), put -> {
                 throw refuted(
@@ -216,8 +216,8 @@ public final class LogAudit {
                     put -> certificates.put(put.key().index(), put));
             Optional<StorageException> first = chunk.parallelStream()
                     .map(entry -> {
-                        String flaw = examination.entry(entry, certificates.get(entry.index()));
-                        return flaw == null ? null : refuted(group, RecordKind.CERTIFICATE, entry.index(), flaw);
+                        String error = examination.entry(entry, certificates.get(entry.index()));
+                        return error == null ? null : refuted(group, RecordKind.CERTIFICATE, entry.index(), error);
                     })
                     .filter(Objects::nonNull)
                     .findFirst();

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How far the log was durable at the last sync, stored apart from the log: the log alone cannot tell that its end was
+ * How far the log was durable at the last sync, stored apart from the log: the log alone cannot show that its end was
  * lost. Fills one slot of a {@link SlotFile}: magic u32, version u8, state lost and copied u8 (bits 0, 1), cluster 16,
  * group u32, node u32, sequence u64, boot counter u64, term u64, vote u32, last index u64, last term u64, last hash 32,
  * settled boot u64, number of own starts u8 and the incarnation u64 of each, file id u64, number of peers u8 and for

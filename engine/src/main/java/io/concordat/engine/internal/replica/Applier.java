@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
 final class Applier {
     /** How long to wait for a snapshot that is being written, before looking again. */
     private static final long BUSY_NANOS = 50_000_000;
-    /** Fewer are executed where they were committed, if they are brief: waking this loop's thread costs more. */
+    /** Fewer are executed where they were committed, if they are fast: waking this loop's thread costs more. */
     private static final int HEADER_BYTES = 16 << 10;
 
-    private static final long FIGURES_NANOS = 1_000_000_000;
+    private static final long METRICS_NANOS = 1_000_000_000;
 
     private static final int FEW = 16;
     /** Bundles for whose commands receipts are given. */
@@ -72,8 +72,8 @@ final class Applier {
     private final TreeMap<Long, List<PendingReads.Read>> reads = new TreeMap<>();
     private final TreeMap<Long, List<Consumer<@Nullable FrozenGroup>>> freezes = new TreeMap<>();
     private @Nullable GroupMachine machine;
-    private volatile SortedMap<String, Long> figures;
-    private long figuresAt;
+    private volatile SortedMap<String, Long> metrics;
+    private long metricsAt;
     private volatile long applied;
     private volatile boolean stopped;
 
@@ -103,7 +103,7 @@ final class Applier {
         this.pauses = new Pauses(clock);
         GroupMachine first = open(context, restored);
         this.machine = first;
-        this.figures = first.figures();
+        this.metrics = first.metrics();
         this.applied = first.appliedIndex();
         this.snapshots = new DueSnapshots(context, restored == null ? null : restored.manifest(), listener);
         this.runs = new ExecutedRuns(context.setup().protocol().proofs().certifies() ? STORED_RUNS : 0);
@@ -115,7 +115,7 @@ final class Applier {
         GroupMachine machine = from == null
                 ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
                 : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);
-        machine.tellChanges(context.group().changes());
+        machine.publishChangesTo(context.group().changes());
         return machine;
     }
 
@@ -127,14 +127,14 @@ final class Applier {
             }
             long ended = clock.monotonicNanos();
             applyNanos.add(ended - began);
-            if (ended - figuresAt > FIGURES_NANOS) {
-                figuresAt = ended;
-                figures = machine().figures();
+            if (ended - metricsAt > METRICS_NANOS) {
+                metricsAt = ended;
+                metrics = machine().metrics();
             }
             listener.applied(machine().appliedIndex(), machine().nextDeadline(), entries);
         });
         if (few(entries)) {
-            hereIf(() -> entries.stream().allMatch(e -> machine().brief(e.batch())), all);
+            runInlineIf(() -> entries.stream().allMatch(e -> machine().isFast(e.batch())), all);
         } else {
             loop.execute(all);
         }
@@ -151,11 +151,11 @@ final class Applier {
     }
 
     /** Runs {@code task} on this thread when the loop is idle and the machine, asked on the loop, is quick about it. */
-    private void hereIf(BooleanSupplier brief, Runnable task) {
+    private void runInlineIf(BooleanSupplier fast, Runnable task) {
         Thread caller = Thread.currentThread();
         boolean[] here = {true};
         loop.executeHereWhenIdle(guarded(() -> {
-            if (here[0] && Thread.currentThread() == caller && !brief.getAsBoolean()) {
+            if (here[0] && Thread.currentThread() == caller && !fast.getAsBoolean()) {
                 // The order is kept: only this caller hands over ordered tasks, and it is here.
                 loop.execute(task);
             } else {
@@ -218,7 +218,7 @@ final class Applier {
             }
         });
         if (queries.size() <= FEW) {
-            hereIf(() -> queries.stream().allMatch(q -> machine().brief(q.query())), all);
+            runInlineIf(() -> queries.stream().allMatch(q -> machine().isFast(q.query())), all);
         } else {
             loop.execute(all);
         }
@@ -375,9 +375,9 @@ final class Applier {
         return applied;
     }
 
-    /** What the state machine tells operators, about a second old. */
-    SortedMap<String, Long> figures() {
-        return figures;
+    /** The metrics of the state machine, about a second old. */
+    SortedMap<String, Long> metrics() {
+        return metrics;
     }
 
     /** The log index of recently executed commands, for receipts. Confined to the applying loop. */

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
  *
  * <p>A leader proposes batches; while leadership is transferred they wait. Where every member takes bundles, a member
- * that does not lead tells its protocol that a client waits.
+ * that does not lead notifies its protocol that a client waits.
  *
  * <p>Batches grow with the load and never wait for a timer: while {@link #UNSYNCED} proposals are not yet synced, only
  * a full batch follows.

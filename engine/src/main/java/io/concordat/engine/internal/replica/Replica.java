@@ -175,8 +175,8 @@ public final class Replica extends ReplicaLoop {
     }
 
     /** The answer to a status request, without the state hash. */
-    public StatusReply figures() {
-        return reporter.figures();
+    public StatusReply metrics() {
+        return reporter.metrics();
     }
 
     @Override

@@ -62,7 +62,7 @@ final class StatusReporter {
     }
 
     private void send(ClientConnection to, long id, Protocol.Status current, @Nullable FrozenGroup frozen) {
-        StatusReply.Builder reply = figures(current).setId(id);
+        StatusReply.Builder reply = metrics(current).setId(id);
         if (frozen != null) {
             reply.setStateHash(ClientFrames.wrap(frozen.root().bytes())).setStateIndex(frozen.index());
         }
@@ -70,11 +70,11 @@ final class StatusReporter {
     }
 
     /** Everything but the state hash. Any thread. */
-    StatusReply figures() {
-        return figures(status.get()).build();
+    StatusReply metrics() {
+        return metrics(status.get()).build();
     }
 
-    private StatusReply.Builder figures(Protocol.Status status) {
+    private StatusReply.Builder metrics(Protocol.Status status) {
         LogWriter writer = context.writer();
         return StatusReply.newBuilder()
                 .setNode(context.self())
@@ -108,7 +108,7 @@ final class StatusReporter {
                 .setRequestNanos(backpressure.requestNanos.sum())
                 .setApplyNanos(applier.applyNanos.sum())
                 .setByzantineReports(context.counters().byzantineReports.sum())
-                .putAllMachine(applier.figures())
+                .putAllMachine(applier.metrics())
                 .putAllWire(context.setup().facts().wire());
     }
 }

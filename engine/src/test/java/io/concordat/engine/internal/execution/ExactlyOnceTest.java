@@ -67,7 +67,7 @@ class ExactlyOnceTest {
                 open.remove(bundle.session());
                 ended.add(bundle.session());
             }
-            String words = bundle.kind() == Bundle.Kind.COMMANDS ? commands(model, bundle) : "";
+            String outcomes = bundle.kind() == Bundle.Kind.COMMANDS ? commands(model, bundle) : "";
             if (model.next > before
                     || bundle.kind() == Bundle.Kind.KEEP_ALIVE && bundle.firstNumber() > model.keepAlives) {
                 model.deadline = now + TIME_TO_LIVE;
@@ -75,31 +75,31 @@ class ExactlyOnceTest {
             if (bundle.kind() == Bundle.Kind.KEEP_ALIVE) {
                 model.keepAlives = Math.max(model.keepAlives, bundle.firstNumber());
             }
-            return words;
+            return outcomes;
         }
 
         private String commands(SessionModel model, Bundle bundle) throws Exception {
             if (bundle.firstNumber() > model.next) {
                 return "GAP";
             }
-            List<String> words = new ArrayList<>();
+            List<String> outcomes = new ArrayList<>();
             long number = bundle.firstNumber();
             for (Bytes command : bundle.commands()) {
                 if (number == model.next) {
                     model.commands.put(number, command);
                     model.replies.put(number, "#" + executed++);
                     model.next++;
-                    words.add(model.replies.get(number));
+                    outcomes.add(model.replies.get(number));
                 } else if (number <= model.acked) {
-                    words.add("REPLY_DROPPED");
+                    outcomes.add("REPLY_DROPPED");
                 } else if (model.commands.get(number).equals(command)) {
-                    words.add(model.replies.get(number));
+                    outcomes.add(model.replies.get(number));
                 } else {
-                    words.add("NUMBER_REUSED");
+                    outcomes.add("NUMBER_REUSED");
                 }
                 number++;
             }
-            return String.join(" ", words);
+            return String.join(" ", outcomes);
         }
     }
 
@@ -125,7 +125,7 @@ class ExactlyOnceTest {
                 Applied applied = group.machine.apply(entry);
                 expected.expire(now);
                 for (int i = 0; i < bundles.length; i++) {
-                    assertThat(TestGroup.words(applied.results().get(i)))
+                    assertThat(TestGroup.describe(applied.results().get(i)))
                             .as("seed %d step %d bundle %d: %s", seed, step, i, bundles[i].kind())
                             .isEqualTo(expected.run(bundles[i], now));
                 }
@@ -193,7 +193,7 @@ class ExactlyOnceTest {
                 client.commands(1, "a"),
                 client.commands(2, "b"),
                 client.commands(1, "a"));
-        assertThat(applied.results().stream().map(TestGroup::words)).containsExactly("", "#0", "#1", "#0");
+        assertThat(applied.results().stream().map(TestGroup::describe)).containsExactly("", "#0", "#1", "#0");
     }
 
     @Test

@@ -58,9 +58,9 @@ class FailedCommandTest {
             }
             command.emit(command.session(), Bytes.utf8("added " + name));
             switch (text.split(" ")[0]) {
-                case "throw" -> throw new IllegalArgumentException("told to");
-                case "assert" -> throw new AssertionError("told to");
-                case "overflow" -> throw new StackOverflowError("told to");
+                case "throw" -> throw new IllegalArgumentException("planned");
+                case "assert" -> throw new AssertionError("planned");
+                case "overflow" -> throw new StackOverflowError("planned");
                 case "event" -> {
                     command.emit(command.session(), null);
                     return Bytes.EMPTY;
@@ -75,7 +75,7 @@ class FailedCommandTest {
         }
 
         @Override
-        public boolean brief(Bytes request) {
+        public boolean isFast(Bytes request) {
             return request.get(0) == 'a';
         }
 
@@ -83,8 +83,8 @@ class FailedCommandTest {
         public Bytes query(Query query) {
             switch (query.bytes().toUtf8()) {
                 case "write" -> state.put(Bytes.utf8("forbidden"), Bytes.EMPTY);
-                case "assert" -> throw new AssertionError("told to");
-                case "overflow" -> throw new StackOverflowError("told to");
+                case "assert" -> throw new AssertionError("planned");
+                case "overflow" -> throw new StackOverflowError("planned");
                 default -> {
                     return Bytes.utf8(String.join("+", index));
                 }
@@ -99,7 +99,7 @@ class FailedCommandTest {
                 log.entry(1, client.open(TTL), client.commands(1, "add x", "throw y", "assert z", "null n", "add w"));
         Applied applied = replica.apply(batch);
 
-        assertThat(TestGroup.words(applied.results().get(1))).isEqualTo("x FAILED FAILED FAILED w+x");
+        assertThat(TestGroup.describe(applied.results().get(1))).isEqualTo("x FAILED FAILED FAILED w+x");
         assertThat(applied.events().get(0).events()).containsExactly(Bytes.utf8("added x"), Bytes.utf8("added w"));
         assertThat(replica.query(Bytes.EMPTY)).isEqualTo(Bytes.utf8("w+x"));
 
@@ -111,15 +111,15 @@ class FailedCommandTest {
     @Test
     void F09_anEventThatIsMissingFailsItsCommandAndLeavesNoEventBefore() {
         Applied applied = replica.apply(log.entry(1, client.open(TTL), client.commands(1, "event x", "add y")));
-        assertThat(TestGroup.words(applied.results().get(1))).isEqualTo("FAILED y");
+        assertThat(TestGroup.describe(applied.results().get(1))).isEqualTo("FAILED y");
         assertThat(applied.events().get(0).events()).containsExactly(Bytes.utf8("added y"));
     }
 
     /** Whether a request takes long is asked before it is executed. */
     @Test
-    void F09_aMachineThatCannotTellWhetherARequestIsBriefStopsNothing() {
-        assertThat(replica.brief(Bytes.utf8("add x"))).isTrue();
-        assertThat(replica.brief(Bytes.EMPTY)).isFalse();
+    void F09_aMachineThatCannotDecideWhetherARequestIsFastStopsNothing() {
+        assertThat(replica.isFast(Bytes.utf8("add x"))).isTrue();
+        assertThat(replica.isFast(Bytes.EMPTY)).isFalse();
     }
 
     @Test
@@ -132,7 +132,7 @@ class FailedCommandTest {
     void F09_aRetryOfAFailedCommandGetsTheSameAnswer() {
         replica.apply(log.entry(1, client.open(TTL), client.commands(1, "throw y")));
         Applied retried = replica.apply(log.entry(2, client.commands(1, "throw y", "add x")));
-        assertThat(TestGroup.words(retried.results().get(0))).isEqualTo("FAILED x");
+        assertThat(TestGroup.describe(retried.results().get(0))).isEqualTo("FAILED x");
     }
 
     @Test
@@ -148,7 +148,7 @@ class FailedCommandTest {
         for (String query : List.of("write", "assert", "overflow")) {
             BundleResult result =
                     replica.apply(log.entry(2, client.query(query))).results().get(0);
-            assertThat(TestGroup.words(result)).isEqualTo("INTERNAL");
+            assertThat(TestGroup.describe(result)).isEqualTo("INTERNAL");
         }
         assertThat(replica.query(Bytes.EMPTY)).isEqualTo(Bytes.utf8("x"));
         assertThat(replica.apply(log.entry(3, client.commands(2, "add y"))).results())
@@ -188,7 +188,7 @@ class FailedCommandTest {
             String first = query(new Query(Bytes.EMPTY, 0, 0)).toUtf8().split("\\+")[0];
             state.remove(Bytes.utf8(first));
             if (first.startsWith("throw")) {
-                throw new IllegalStateException("told to");
+                throw new IllegalStateException("planned");
             }
             if (first.startsWith("stuck")) {
                 state.put(Bytes.utf8(first), Bytes.EMPTY);

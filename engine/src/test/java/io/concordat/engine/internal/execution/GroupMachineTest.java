@@ -60,7 +60,7 @@ class GroupMachineTest {
         assertThat(group.run(1, a.commands(1, "x", "y"))).isEqualTo("#0 #1");
         Journal journal = new Journal();
         Applied applied = group.restored(journal).apply(group.entry(2, a.commands(2, "y", "z")));
-        assertThat(TestGroup.words(applied.results().get(0))).isEqualTo("#1 #2");
+        assertThat(TestGroup.describe(applied.results().get(0))).isEqualTo("#1 #2");
         assertThat(journal.lines).singleElement().asString().endsWith("3 z");
     }
 
@@ -93,7 +93,7 @@ class GroupMachineTest {
                         "ended " + first.label() + " at 200",
                         "ended " + second.label() + " at 200",
                         "expire 100 at 200");
-        assertThat(applied.results().stream().map(TestGroup::words))
+        assertThat(applied.results().stream().map(TestGroup::describe))
                 .containsExactly("SESSION_UNKNOWN", "SESSION_UNKNOWN", "");
         assertThat(group.machine.nextDeadline()).isEqualTo(209);
     }
@@ -236,7 +236,7 @@ class GroupMachineTest {
         TestGroup small = new TestGroup(limits(10, 2_500, 1_000));
         small.run(0, a.open(TTL));
         Applied first = small.batch(1, a.commands(1, "big", "big", "big", "big", "big"));
-        assertThat(TestGroup.words(first.results().get(0))).isEqualTo("big big big");
+        assertThat(TestGroup.describe(first.results().get(0))).isEqualTo("big big big");
         assertThat(first.results().get(0).count()).isEqualTo(3);
         assertThat(small.run(2, a.commands(4, "big", "big"))).isEqualTo("BUSY");
         assertThat(small.run(3, a.commands(1, "big"))).isEqualTo("big");
@@ -252,7 +252,7 @@ class GroupMachineTest {
                 .get(0);
         assertThat(whole.parts(1 << 20)).containsExactly(whole);
         List<BundleResult> parts = whole.parts(1_015);
-        assertThat(parts.stream().map(TestGroup::words)).containsExactly("#0 big", "#2 #3", "big", "big");
+        assertThat(parts.stream().map(TestGroup::describe)).containsExactly("#0 big", "#2 #3", "big", "big");
         assertThat(whole.parts(10).stream().map(BundleResult::count)).containsExactly(1, 1, 1, 1, 1, 1);
         assertThat(whole.parts(10).stream().map(BundleResult::firstNumber)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
     }

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * A machine that writes down what happens to it. Its reply to a command is how many it has executed before. Commands
- * starting with "emit:" tell their session the rest, "boom" throws, "big" replies 1,000 bytes.
+ * starting with "emit:" send their session the rest, "boom" throws, "big" replies 1,000 bytes.
  */
 final class Journal implements StateMachine {
     private static final Bytes COUNT = Bytes.utf8("count");

@@ -64,13 +64,13 @@ class StateQuotaTest {
         plain.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         int before = made.get();
         Applied refused = plain.apply(log.entry(1, greedy.open(1_000_000), greedy.commands(1, "x", "y")));
-        assertThat(TestGroup.words(refused.results().get(1))).isEqualTo("STATE_FULL STATE_FULL");
+        assertThat(TestGroup.describe(refused.results().get(1))).isEqualTo("STATE_FULL STATE_FULL");
         assertThat(plain.query(Bytes.utf8("x"))).isEqualTo(Bytes.utf8("absent"));
         assertThat(made).hasValue(before);
     }
 
     private String run(LogEntry entry) {
-        return TestGroup.words(machine.apply(entry).results().get(0));
+        return TestGroup.describe(machine.apply(entry).results().get(0));
     }
 
     @Test

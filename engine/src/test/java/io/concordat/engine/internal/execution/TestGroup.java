@@ -53,24 +53,24 @@ final class TestGroup {
         return machine.apply(entry(nanos, bundles));
     }
 
-    /** The one bundle's result, in words: replies and refusals' codes joined, or the error's code. */
+    /** The one bundle's result, as text: replies and refusals' codes joined, or the error's code. */
     String run(long nanos, Bundle bundle) {
-        return words(batch(nanos, bundle).results().get(0));
+        return describe(batch(nanos, bundle).results().get(0));
     }
 
-    static String words(BundleResult result) {
+    static String describe(BundleResult result) {
         if (result.error() != null) {
             return result.error().name();
         }
-        StringBuilder words = new StringBuilder();
+        StringBuilder summary = new StringBuilder();
         long number = result.firstNumber();
         for (CommandResult command : result.commands()) {
             assertThat(command.number()).isEqualTo(number++);
             String text =
                     command.bytes().length() > 200 ? "big" : command.bytes().toUtf8();
-            words.append(words.length() == 0 ? "" : " ").append(command.refused() ? text.split(" ")[0] : text);
+            summary.append(summary.length() == 0 ? "" : " ").append(command.refused() ? text.split(" ")[0] : text);
         }
-        return words.toString();
+        return summary.toString();
     }
 
     /** A machine that is restored from the keyed state of this one. */

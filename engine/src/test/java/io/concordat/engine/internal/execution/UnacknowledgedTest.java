@@ -72,7 +72,7 @@ class UnacknowledgedTest {
     }
 
     private String run(Bundle bundle) {
-        return TestGroup.words(machine.apply(log.entry(1, bundle)).results().get(0));
+        return TestGroup.describe(machine.apply(log.entry(1, bundle)).results().get(0));
     }
 
     private long served() {

@@ -188,10 +188,10 @@ class ClientTrafficTest extends ClientTraffic {
         node.submit(back, Bundle.keepAlive(ContractNode.identity(CLIENT), 1, 1, 0, CLIENT::sign));
         commit();
         assertThat(back.frames(Frame.Kind.EVENTS))
-                .as("not acknowledged, so told again")
+                .as("not acknowledged, so sent again")
                 .hasSize(1);
         assertThat(back.frames(Frame.Kind.EVENTS).get(0).joinedPayload().toHex())
-                .isEqualTo("00000004746f6c64");
+                .isEqualTo("000000046e6f7465");
     }
 
     @Test
@@ -203,7 +203,7 @@ class ClientTrafficTest extends ClientTraffic {
         assertThat(client.replies()).last().isEqualTo("0+0 NOT_LEADER ask 3");
         Frame.Kind kind = Frame.Kind.EVENTS;
         agree(commands(CLIENT, 1, "event"));
-        assertThat(client.frames(kind)).as("told by the leader alone").isEmpty();
+        assertThat(client.frames(kind)).as("sent by the leader alone").isEmpty();
         lead();
         node.submit(client, Bundle.keepAlive(ContractNode.identity(CLIENT), 1, 1, 0, CLIENT::sign));
         commit();
@@ -213,7 +213,7 @@ class ClientTrafficTest extends ClientTraffic {
     }
 
     @Test
-    void statusTellsTheHashAtExactlyTheIndexAskedFor() throws Exception {
+    void statusReportsTheHashAtExactlyTheIndexAskedFor() throws Exception {
         lead();
         node.status(client, StatusRequest.newBuilder().setId(1).build());
         node.status(

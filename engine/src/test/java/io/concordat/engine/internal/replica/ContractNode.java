@@ -274,13 +274,13 @@ public final class ContractNode {
         public Bytes apply(Command command) {
             String text = command.bytes().toUtf8();
             if (text.equals("explode")) {
-                throw new IllegalStateException("told to");
+                throw new IllegalStateException("planned");
             }
             if (text.equals("alarm")) {
                 deadline = 1_000;
             }
             if (text.equals("event")) {
-                command.emit(command.session(), Bytes.utf8("told"));
+                command.emit(command.session(), Bytes.utf8("note"));
             }
             seen.add(text);
             return text.equals("large")
@@ -301,7 +301,7 @@ public final class ContractNode {
         @Override
         public Bytes query(Query query) {
             if (query.bytes().equals(Bytes.utf8("explode"))) {
-                throw new StackOverflowError("told to");
+                throw new StackOverflowError("planned");
             }
             if (query.bytes().equals(Bytes.utf8("large"))) {
                 largeAnswers.incrementAndGet();

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 
 /**
- * Does what a test tells it and writes down what happens to it. Effects queued with {@link #next} leave at the next
+ * Follows the script of a test and records its events. Effects queued with {@link #next} leave at the next
  * event that is not a tick.
  */
 final class ScriptedProtocol implements Protocol {

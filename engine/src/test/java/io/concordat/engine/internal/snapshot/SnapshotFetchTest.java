@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotFetchTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final MerkleState state = States.told(50, States.of(1, 30_000, 400));
+    private final MerkleState state = States.withGroupFacts(50, States.of(1, 30_000, 400));
     private final InMemoryFolder mine = new InMemoryFolder();
     private final Map<Integer, Source> sources = new TreeMap<>();
     private Manifest wanted = source(2);

@@ -37,7 +37,7 @@ final class States {
     }
 
     /** With what a group's state says of itself: version, index, time, chain; configuration. As GroupMachine does. */
-    static MerkleState told(long index, MerkleState state) {
+    static MerkleState withGroupFacts(long index, MerkleState state) {
         Bytes facts = new ByteWriter(49)
                 .u8(1)
                 .u64(index)

@@ -184,7 +184,7 @@ class MerkleStateTest {
     }
 
     @Test
-    void aScanStopsWhenToldAndIsNotDisturbedByWhatItsVisitorWrites() {
+    void aScanStopsOnRequestAndIsNotDisturbedByWhatItsVisitorWrites() {
         MerkleState state = new MerkleState();
         for (int i = 0; i < 100; i++) {
             state.put(Bytes.wrap(new byte[] {(byte) i}), Bytes.EMPTY);
@@ -210,7 +210,7 @@ class MerkleStateTest {
         });
     }
 
-    /** Figures computed by a separate program from the format's description. */
+    /** Values computed by a separate program from the format's description. */
     @Test
     void bucketsAndRootsArePartOfTheFormat() {
         assertThat(StateDigest.bucket(Bytes.EMPTY)).isEqualTo(82);

@@ -82,7 +82,7 @@ public final class Counters implements StateMachine {
 
     /** One look-up and one write in a tree; a list reads many entries. */
     @Override
-    public boolean brief(Bytes request) {
+    public boolean isFast(Bytes request) {
         return !CounterMessages.isList(request);
     }
 

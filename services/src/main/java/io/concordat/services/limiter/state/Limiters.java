@@ -108,7 +108,7 @@ public final class Limiters implements StateMachine {
     }
 
     @Override
-    public boolean brief(Bytes request) {
+    public boolean isFast(Bytes request) {
         return !request.isEmpty() && request.get(0) <= 3;
     }
 
@@ -284,12 +284,12 @@ public final class Limiters implements StateMachine {
 
     /** Since this machine was opened: decisions of the group, and tokens reserved for decisions of clients. */
     @Override
-    public SortedMap<String, Long> figures() {
-        TreeMap<String, Long> figures = new TreeMap<>();
-        figures.put("allowed", allowedCount);
-        figures.put("refused", refusedCount);
-        figures.put("reserved", reservedTokens);
-        return figures;
+    public SortedMap<String, Long> metrics() {
+        TreeMap<String, Long> metrics = new TreeMap<>();
+        metrics.put("allowed", allowedCount);
+        metrics.put("refused", refusedCount);
+        metrics.put("reserved", reservedTokens);
+        return metrics;
     }
 
     @Override

@@ -107,11 +107,11 @@ public final class Locks implements StateMachine {
     }
 
     @Override
-    public SortedMap<String, Long> figures() {
-        TreeMap<String, Long> figures = new TreeMap<>();
-        figures.put("locks", (long) table().locks().size());
-        figures.put("waiters", (long) table().waiters().size());
-        return figures;
+    public SortedMap<String, Long> metrics() {
+        TreeMap<String, Long> metrics = new TreeMap<>();
+        metrics.put("locks", (long) table().locks().size());
+        metrics.put("waiters", (long) table().waiters().size());
+        return metrics;
     }
 
     private LockTable table() {

@@ -111,7 +111,7 @@ public enum ByzantineKind {
         return behaviour.get();
     }
 
-    /** {@code all}, or words or numbers with commas between them. Throws {@link IllegalArgumentException}. */
+    /** {@code all}, or names or numbers with commas between them. Throws {@link IllegalArgumentException}. */
     public static List<ByzantineKind> parse(String text) {
         return text.equals("all")
                 ? List.of(values())

@@ -36,7 +36,7 @@ import java.util.List;
 final class FalseState {
     private FalseState() {}
 
-    /** B22: tells each peer, when it connects, about a start of that peer that never happened. */
+    /** B22: reports to each peer, when it connects, a start of that peer that never happened. */
     static final class FalseHello extends Behaviour {
         private static final int AHEAD = 1_000;
 

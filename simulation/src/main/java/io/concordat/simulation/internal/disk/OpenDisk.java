@@ -76,7 +76,7 @@ public final class OpenDisk implements Disk {
         opening = false;
     }
 
-    /** Tells the process that a write is done or has failed, unless the incarnation has ended. */
+    /** Notifies the process that a write is done or has failed, unless the incarnation has ended. */
     private void report(long at, Completion completion, @Nullable String failure) {
         Runnable report = () -> {
             if (failure == null) {

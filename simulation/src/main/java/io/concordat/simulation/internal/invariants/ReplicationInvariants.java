@@ -185,11 +185,11 @@ public final class ReplicationInvariants {
     public void logStarts(int node, LogStart start, LogWrite write, boolean leads, long applied) {
         boolean replacing = write.tail() != null;
         LogTail snapshot = start.snapshot().id().position();
-        String flaw = promises.unproved(start, write);
+        String error = promises.unproved(start, write);
         checks.require(
-                flaw == null,
+                error == null,
                 "snapshot-is-proved",
-                () -> "node " + node + " uses a snapshot at " + snapshot.index() + ": " + flaw);
+                () -> "node " + node + " uses a snapshot at " + snapshot.index() + ": " + error);
         root(node, snapshot.index(), start.snapshot().id().root().bytes());
         requireCommitted(node, snapshot);
         requireCommitted(node, start.boundary());

@@ -27,7 +27,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Where commands are executed: on the committing thread when that is quick, else on a loop of their own. */
-class BriefCommandTest {
+class FastCommandTest {
     private final List<WeakReference<StateMachine>> machines = new ArrayList<>();
     private final IdleLoop loop = new IdleLoop();
     private final Applier applier = applier();
@@ -58,9 +58,9 @@ class BriefCommandTest {
     }
 
     @Test
-    void aFewBriefCommandsAreExecutedAtOnce() {
+    void aFewFastCommandsAreExecutedAtOnce() {
         opened();
-        commit(ContractNode.commands(ContractNode.CLIENT, 1, "brief", "brief"));
+        commit(ContractNode.commands(ContractNode.CLIENT, 1, "fast", "fast"));
         assertThat(applier.applied()).isEqualTo(index);
         assertThat(loop.waiting).isEmpty();
     }
@@ -69,18 +69,18 @@ class BriefCommandTest {
     void oneCommandThatMayTakeLongIsExecutedOnTheLoopAndWhatFollowsBehindIt() {
         opened();
         long before = index;
-        commit(ContractNode.commands(ContractNode.CLIENT, 1, "brief", "long"));
-        commit(ContractNode.commands(ContractNode.CLIENT, 3, "brief"));
+        commit(ContractNode.commands(ContractNode.CLIENT, 1, "fast", "long"));
+        commit(ContractNode.commands(ContractNode.CLIENT, 3, "fast"));
         assertThat(applier.applied()).isEqualTo(before);
         loop.runAll();
         assertThat(applier.applied()).isEqualTo(index);
     }
 
     @Test
-    void manyBriefCommandsAreExecutedOnTheLoop() {
+    void manyFastCommandsAreExecutedOnTheLoop() {
         opened();
         String[] many = new String[17];
-        java.util.Arrays.fill(many, "brief");
+        java.util.Arrays.fill(many, "fast");
         commit(ContractNode.commands(ContractNode.CLIENT, 1, many));
         assertThat(applier.applied()).isLessThan(index);
     }
@@ -111,7 +111,7 @@ class BriefCommandTest {
     }
 
     private StateMachine machine() {
-        StateMachine fresh = new HalfBrief();
+        StateMachine fresh = new HalfFast();
         machines.add(new WeakReference<>(fresh));
         return fresh;
     }
@@ -158,7 +158,7 @@ class BriefCommandTest {
         }
     }
 
-    private static final class HalfBrief implements StateMachine {
+    private static final class HalfFast implements StateMachine {
         @Override
         public Bytes apply(Command command) {
             return command.bytes();
@@ -170,8 +170,8 @@ class BriefCommandTest {
         }
 
         @Override
-        public boolean brief(Bytes request) {
-            return request.equals(Bytes.utf8("brief"));
+        public boolean isFast(Bytes request) {
+            return request.equals(Bytes.utf8("fast"));
         }
     }
 
