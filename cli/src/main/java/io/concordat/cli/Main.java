@@ -150,7 +150,7 @@ public final class Main implements Runnable {
         line.setUsageHelpWidth(110).setUsageHelpLongOptionsMaxWidth(32);
         line.setColorScheme(CommandLine.Help.defaultColorScheme(
                 Output.colour() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF));
-        line.registerConverter(Duration.class, Target::duration);
+        line.registerConverter(Duration.class, ClientOptions::duration);
         line.setExecutionExceptionHandler((e, command, parsed) -> {
             if (System.getenv("CONCORDAT_TRACE") != null) {
                 e.printStackTrace();

@@ -11,6 +11,6 @@ public abstract class ResultCommand implements Callable<Integer> {
     /** One that asks a cluster for them. */
     public abstract static class ClientCommand extends ResultCommand {
         @Mixin
-        protected final Target target = new Target();
+        protected final ClientOptions target = new ClientOptions();
     }
 }

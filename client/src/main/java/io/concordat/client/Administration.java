@@ -74,7 +74,7 @@ public final class Administration {
     }
 
     private CompletableFuture<Answer.AdminAnswer> ask(int asked, int operation, int node, Duration timeout) {
-        Calls.Question question = id -> Messages.admin(client.setup.group(), id, operation, node);
+        IdempotentRequests.FrameFactory question = id -> Messages.admin(client.setup.group(), id, operation, node);
         return client.ask(asked, client.deadline(timeout), question).thenApply(answer -> {
             Answer.AdminAnswer done = (Answer.AdminAnswer) answer;
             done.failure().orThrow();

@@ -45,7 +45,7 @@ public final class ClusterClient implements AutoCloseable {
     private final SortedMap<Integer, Connection> connections = new TreeMap<>();
     private final SortedMap<Integer, ErrorCode> rejections = new TreeMap<>();
     private final Map<Bytes, ClientSession> sessions = new LinkedHashMap<>();
-    private final Calls calls;
+    private final IdempotentRequests calls;
     private final @Nullable MemberDialer members;
     private final WakeUp wakeUp;
     /** The newest log index that enough nodes have confirmed. */
@@ -62,7 +62,7 @@ public final class ClusterClient implements AutoCloseable {
         this.finder = new LeaderFinder(setup.nodes(), setup.timeouts(), random.split());
         this.flow = new FlowControl(loop, setup.limits());
         this.wakeUp = new WakeUp(loop, clock, this::pump);
-        this.calls = new Calls(this, new Backoff(setup.timeouts().firstBackoff(), random));
+        this.calls = new IdempotentRequests(this, new Backoff(setup.timeouts().firstBackoff(), random));
         this.members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
     }
 
@@ -122,7 +122,7 @@ public final class ClusterClient implements AutoCloseable {
     /** Reads linearizably at the leader. The query is repeated until it is answered, because it changes nothing. */
     public CompletableFuture<Outcome> query(Bytes query, Duration timeout) {
         long by = deadline(timeout);
-        Calls.Question question = members == null
+        IdempotentRequests.FrameFactory question = members == null
                 ? id -> Messages.query(setup.group(), id, query, timeoutMillis(by), false)
                 : id -> Messages.ordered(this, id, query, timeoutMillis(by));
         return ask(0, by, question).handle(Messages::outcome);
@@ -209,7 +209,7 @@ public final class ClusterClient implements AutoCloseable {
         calls.close(code, why);
     }
 
-    CompletableFuture<Answer> ask(int node, long deadline, Calls.Question question) {
+    CompletableFuture<Answer> ask(int node, long deadline, IdempotentRequests.FrameFactory question) {
         CompletableFuture<Answer> result = new CompletableFuture<>();
         loop.execute(() -> {
             if (closed) {

@@ -52,7 +52,7 @@ public final class Proofs {
     }
 
     private void ask(int node, LongFunction<Question> naming, long deadline, ReceiptCollector parts) {
-        Calls.Question question = id -> ProofFrames.question(client.setup.group(), naming.apply(id));
+        IdempotentRequests.FrameFactory question = id -> ProofFrames.question(client.setup.group(), naming.apply(id));
         CompletableFuture<?> unused = client.ask(node, deadline, question).whenComplete((answer, failure) -> {
             String error = failure == null ? "" : String.valueOf(failure.getMessage());
             if (answer instanceof Answer.ProofAnswer proof) {
@@ -88,7 +88,8 @@ public final class Proofs {
     }
 
     private CompletableFuture<List<Bytes>> evidence(int node, long from, long deadline, List<Bytes> found) {
-        Calls.Question question = id -> ProofFrames.question(client.setup.group(), new Question.EvidenceFrom(id, from));
+        IdempotentRequests.FrameFactory question =
+                id -> ProofFrames.question(client.setup.group(), new Question.EvidenceFrom(id, from));
         return client.ask(node, deadline, question).thenCompose(answer -> {
             Answer.ProofAnswer page = (Answer.ProofAnswer) answer;
             page.failure().orThrow();

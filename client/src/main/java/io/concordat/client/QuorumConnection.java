@@ -42,10 +42,10 @@ final class QuorumConnection extends Connection {
 
     private final PrimaryFirst primaryFirst;
     private final SortedMap<Integer, Map<Hash, Boolean>> pending = new TreeMap<>();
-    private final Map<Subject, Boolean> decided = bounded(MAX_DECIDED);
+    private final Map<RequestKey, Boolean> decided = bounded(MAX_DECIDED);
 
     /** Identifies what was asked, to ignore answers after the first decision. */
-    private record Subject(Bytes session, long number, int count) {}
+    private record RequestKey(Bytes session, long number, int count) {}
 
     QuorumConnection(ClusterClient client, PrimaryFirst primaryFirst) {
         super(ALL_MEMBERS, client);
@@ -110,7 +110,7 @@ final class QuorumConnection extends Connection {
             primaryFirst.received(member, results);
         }
         Answer plain = withoutHints(answer);
-        Subject subject = subject(plain);
+        RequestKey subject = subject(plain);
         if (subject != null && decided.containsKey(subject)) {
             return List.of();
         }
@@ -166,12 +166,12 @@ final class QuorumConnection extends Connection {
         return Hash.of(out.toBytes());
     }
 
-    private static @Nullable Subject subject(Answer answer) {
+    private static @Nullable RequestKey subject(Answer answer) {
         if (answer instanceof Answer.Results r && r.failure().none()) {
-            return new Subject(r.session(), r.first(), r.outcomes().size());
+            return new RequestKey(r.session(), r.first(), r.outcomes().size());
         }
         if (answer instanceof Answer.QueryAnswer q && q.failure().none()) {
-            return new Subject(Bytes.EMPTY, q.id(), 0);
+            return new RequestKey(Bytes.EMPTY, q.id(), 0);
         }
         return null;
     }

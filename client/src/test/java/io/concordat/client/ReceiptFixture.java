@@ -59,7 +59,7 @@ public final class ReceiptFixture {
         }
 
         @Override
-        public Examination examine(ProofContext proofContext, int self, LogTail boundary) {
+        public Audit examine(ProofContext proofContext, int self, LogTail boundary) {
             throw new AssertionError("no log here");
         }
 

@@ -29,7 +29,7 @@ public interface ProofRules {
         }
 
         @Override
-        public Examination examine(ProofContext proofContext, int self, LogTail boundary) {
+        public Audit examine(ProofContext proofContext, int self, LogTail boundary) {
             throw new UnsupportedOperationException("nothing is certified");
         }
 
@@ -58,7 +58,7 @@ public interface ProofRules {
      * @param self the member that owns the directory
      * @param boundary the entry before the first one in the log
      */
-    Examination examine(ProofContext proofContext, int self, LogTail boundary);
+    Audit examine(ProofContext proofContext, int self, LogTail boundary);
 
     /** Why {@code certificate} does not prove that the group decided this digest at this index, or null if it does. */
     @Nullable
@@ -72,7 +72,7 @@ public interface ProofRules {
     String validate(ProofContext proofContext, Evidence evidence);
 
     /** The check of one group: first all records, then all entries, then the end. */
-    interface Examination {
+    interface Audit {
         /** The error in an own message or in evidence, or null. Called in any order, from one thread. */
         @Nullable
         String record(RecordOp.Put record);

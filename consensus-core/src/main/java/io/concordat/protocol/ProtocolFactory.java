@@ -26,7 +26,7 @@ public interface ProtocolFactory {
      * As {@link #codec()}, for messages that contain further signatures. The codec verifies each once, outside the
      * loop.
      */
-    default Message.Codec codec(Attestation attestation) {
+    default Message.Codec codec(SignatureContext signatureContext) {
         return codec();
     }
 
@@ -83,8 +83,8 @@ public interface ProtocolFactory {
         }
 
         @Override
-        public Message.Codec codec(Attestation attestation) {
-            return factory.codec(attestation);
+        public Message.Codec codec(SignatureContext signatureContext) {
+            return factory.codec(signatureContext);
         }
 
         @Override
@@ -128,7 +128,7 @@ public interface ProtocolFactory {
      * @param signedBundles false only in an insecure cluster
      * @param members whose signatures form a quorum
      */
-    record Attestation(
+    record SignatureContext(
             GroupContext context,
             Verifier verifier,
             IntFunction<@Nullable Bytes> memberKey,

@@ -35,16 +35,16 @@ final class ClientPort implements PortRole {
     private final ClientReceiver receiver;
     private final Budget outbound;
     private final Budget receiving;
-    private final Map<Bytes, OfKey> keys = new TreeMap<>();
+    private final Map<Bytes, KeyUsage> keys = new TreeMap<>();
     private final Set<ClientChannel> clients = new LinkedHashSet<>();
 
     /** The connections of one client key, and the memory they use. */
-    private static final class OfKey {
+    private static final class KeyUsage {
         private final Budget outbound;
         private final Budget receiving;
         private int connections;
 
-        private OfKey(Budget outbound, Budget receiving) {
+        private KeyUsage(Budget outbound, Budget receiving) {
             this.outbound = outbound;
             this.receiving = receiving;
         }
@@ -113,7 +113,7 @@ final class ClientPort implements PortRole {
     }
 
     private synchronized @Nullable ClientChannel enter(ChannelHandlerContext ctx, Bytes key, boolean admin) {
-        OfKey of = keys.getOrDefault(key, new OfKey(outbound.part(), receiving.part()));
+        KeyUsage of = keys.getOrDefault(key, new KeyUsage(outbound.part(), receiving.part()));
         if (clients.size() >= endpoint.limits().connections()
                 || of.connections >= endpoint.limits().connectionsPerClient()) {
             return null;
@@ -127,7 +127,7 @@ final class ClientPort implements PortRole {
     }
 
     private synchronized void leave(ClientChannel client) {
-        OfKey of = keys.get(client.clientKey());
+        KeyUsage of = keys.get(client.clientKey());
         if (of != null && clients.remove(client)) {
             of.connections--;
             if (of.connections == 0) {

@@ -5,7 +5,7 @@ import io.concordat.config.Limits;
 import io.concordat.net.Hello.RejectReason;
 import io.concordat.net.PeerLink.PeerDialler;
 import io.concordat.net.PeerLink.PeerPort;
-import io.concordat.net.ServerHandshake.HandshakePace;
+import io.concordat.net.ServerHandshake.HandshakeRateLimiter;
 import io.concordat.net.ServerHandshake.PendingHandshakes;
 import io.concordat.net.ServerHandshake.PortRole;
 import io.concordat.transport.Frame;
@@ -246,7 +246,7 @@ public final class NettyTransport implements Transport {
         // A member opens a connection per lane, and all members may come at once.
         int perSecond = config.limits().handshakesPerSecond()
                 + (forPeers ? config.peers().size() * Lane.values().length : 0);
-        HandshakePace pace = new HandshakePace(perSecond, loops.next());
+        HandshakeRateLimiter pace = new HandshakeRateLimiter(perSecond, loops.next());
         ChannelFuture bound = loops.server()
                 .childHandler(new ChannelInitializer<>() {
                     @Override

@@ -135,21 +135,21 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
      * costs nothing. Source addresses take turns: a flood from one address delays another by one handshake.
      * Thread-safe.
      */
-    static final class HandshakePace {
+    static final class HandshakeRateLimiter {
         private static final long SECOND = 1_000_000_000L;
         /** The handshakes of so many seconds may wait. A hello is due after {@link Endpoint#HELLO_MILLIS}. */
         private static final int SECONDS_WAITING = 2;
 
         private final int perSecond;
         private final ScheduledExecutorService timer;
-        private final Map<Bytes, Deque<Turn>> waiting = new LinkedHashMap<>();
+        private final Map<Bytes, Deque<DelayedHandshake>> waiting = new LinkedHashMap<>();
         private int size;
         private double tokens;
         private long last = System.nanoTime();
         private boolean scheduled;
 
         /** The handshakes of one second may begin at once. */
-        HandshakePace(int perSecond, ScheduledExecutorService timer) {
+        HandshakeRateLimiter(int perSecond, ScheduledExecutorService timer) {
             this.perSecond = perSecond;
             this.timer = timer;
             this.tokens = perSecond;
@@ -157,11 +157,11 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
 
         /** The first handler of an accepted connection. */
         ChannelHandler turn(Channel channel) {
-            return new Turn(PendingHandshakes.source(channel));
+            return new DelayedHandshake(PendingHandshakes.source(channel));
         }
 
-        private void arrived(Turn turn) {
-            Turn refused = null;
+        private void arrived(DelayedHandshake turn) {
+            DelayedHandshake refused = null;
             synchronized (this) {
                 waiting.computeIfAbsent(turn.source, s -> new ArrayDeque<>()).addLast(turn);
                 size++;
@@ -175,10 +175,10 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
             begin();
         }
 
-        private Turn newestOfTheLongest() {
-            Deque<Turn> longest = largest(waiting.values());
+        private DelayedHandshake newestOfTheLongest() {
+            Deque<DelayedHandshake> longest = largest(waiting.values());
             size--;
-            Turn newest = longest.removeLast();
+            DelayedHandshake newest = longest.removeLast();
             if (longest.isEmpty()) {
                 waiting.remove(newest.source);
             }
@@ -187,16 +187,16 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
 
         /** Begins as many handshakes as are due now, one per address and round. */
         private void begin() {
-            List<Turn> due = new ArrayList<>();
+            List<DelayedHandshake> due = new ArrayList<>();
             synchronized (this) {
                 long now = System.nanoTime();
                 tokens = Math.min(perSecond, tokens + (now - last) / (double) SECOND * perSecond);
                 last = now;
                 while (size > 0 && tokens >= 1) {
-                    Map.Entry<Bytes, Deque<Turn>> next =
+                    Map.Entry<Bytes, Deque<DelayedHandshake>> next =
                             waiting.entrySet().iterator().next();
                     waiting.remove(next.getKey());
-                    Turn turn = next.getValue().removeFirst();
+                    DelayedHandshake turn = next.getValue().removeFirst();
                     size--;
                     if (!next.getValue().isEmpty()) {
                         waiting.put(next.getKey(), next.getValue());
@@ -211,7 +211,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
                     timer.schedule(this::again, (long) ((1 - tokens) / perSecond * SECOND) + 1, TimeUnit.NANOSECONDS);
                 }
             }
-            due.forEach(Turn::begin);
+            due.forEach(DelayedHandshake::begin);
         }
 
         private void again() {
@@ -222,13 +222,13 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         }
 
         /** Holds a connection's first bytes until its handshake may begin. */
-        private final class Turn extends ChannelInboundHandlerAdapter {
+        private final class DelayedHandshake extends ChannelInboundHandlerAdapter {
             private final Bytes source;
             private final List<Object> held = new ArrayList<>();
             private @Nullable ChannelHandlerContext context;
             private volatile boolean gone;
 
-            private Turn(Bytes source) {
+            private DelayedHandshake(Bytes source) {
                 this.source = source;
             }
 

@@ -45,10 +45,10 @@ public final class NodeProcesses {
     private final Path directory;
     private final ClusterFile cluster;
     private final String classPath;
-    private final Launching launching;
+    private final LaunchCustomizer launching;
 
     /** May change how a node's process is started, for example its environment. */
-    public interface Launching {
+    public interface LaunchCustomizer {
         /** {@code process} is complete and about to be started. */
         void prepare(int node, ProcessBuilder process);
     }
@@ -62,7 +62,7 @@ public final class NodeProcesses {
         this(directory, classPath, (node, process) -> {});
     }
 
-    public NodeProcesses(Path directory, String classPath, Launching launching) {
+    public NodeProcesses(Path directory, String classPath, LaunchCustomizer launching) {
         this.directory = directory.toAbsolutePath().normalize();
         this.cluster = ClusterFile.read(directory.resolve(ClusterFile.NAME));
         this.classPath = classPath;

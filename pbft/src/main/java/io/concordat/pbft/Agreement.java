@@ -16,8 +16,8 @@ import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.Requests.Forwarded;
-import io.concordat.pbft.Requests.PrimaryPace;
+import io.concordat.pbft.PendingRequests.Forwarded;
+import io.concordat.pbft.PendingRequests.PrimaryLatencyMonitor;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
@@ -48,7 +48,7 @@ final class Agreement {
     private final PbftCore core;
     private final SlotExecution execution;
     private final Forwarded forwarded;
-    private final PrimaryPace pace;
+    private final PrimaryLatencyMonitor pace;
     /** Received proposals of this view that wait for earlier slots. */
     private final SortedMap<Long, PrePrepare> early = new TreeMap<>();
 
@@ -66,7 +66,7 @@ final class Agreement {
 
     private long declaredSeq;
 
-    Agreement(PbftCore core, SlotExecution execution, Forwarded forwarded, PrimaryPace pace) {
+    Agreement(PbftCore core, SlotExecution execution, Forwarded forwarded, PrimaryLatencyMonitor pace) {
         this.core = core;
         this.execution = execution;
         this.forwarded = forwarded;

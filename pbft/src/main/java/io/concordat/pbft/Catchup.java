@@ -59,7 +59,7 @@ final class Catchup {
     private long askAt = Long.MIN_VALUE;
     private long askPause;
     private boolean waits;
-    private @Nullable Serving serving;
+    private @Nullable CatchupRead serving;
 
     /** Another replica that has sent a beat. */
     private static final class Peer {
@@ -86,13 +86,13 @@ final class Catchup {
     }
 
     /** The log entries that are being read for another replica. Only one replica at a time is served. */
-    private static final class Serving {
+    private static final class CatchupRead {
         private final int to;
         private final Peer peer;
         private @Nullable List<LogEntry> entries;
         private @Nullable List<RecordOp.Put> certificates;
 
-        private Serving(int to, Peer peer) {
+        private CatchupRead(int to, Peer peer) {
             this.to = to;
             this.peer = peer;
         }
@@ -401,14 +401,14 @@ final class Catchup {
         }
         peer.servedNext = 0;
         peer.servedAt = core.now();
-        serving = new Serving(to, peer);
+        serving = new CatchupRead(to, peer);
         long end = Math.min(last, from + SLOTS_AT_ONCE - 1);
         core.out.add(new Effect.ReadLog(SERVE, from, end, MAX_BYTES));
         core.out.add(new Effect.ReadRecords(SERVE, RecordKind.CERTIFICATE, from, end, MAX_BYTES));
     }
 
     void logRead(List<LogEntry> entries) {
-        Serving under = serving;
+        CatchupRead under = serving;
         if (under != null) {
             under.entries = entries;
             answer(under);
@@ -416,14 +416,14 @@ final class Catchup {
     }
 
     void recordsRead(List<RecordOp.Put> records) {
-        Serving under = serving;
+        CatchupRead under = serving;
         if (under != null) {
             under.certificates = records;
             answer(under);
         }
     }
 
-    private void answer(Serving under) {
+    private void answer(CatchupRead under) {
         List<LogEntry> entries = under.entries;
         List<RecordOp.Put> certificates = under.certificates;
         if (entries == null || certificates == null) {

@@ -30,7 +30,7 @@ import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Message;
-import io.concordat.protocol.ProtocolFactory.Attestation;
+import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,9 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
     @Override
     public PbftMessage decode(Input from) throws MalformedException, BadSignatureException {
         // A signature of one epoch is not valid in another.
-        require(checks == null || checks.attestation().context().equals(from.context()), "this group and its epoch");
+        require(
+                checks == null || checks.signatureContext().context().equals(from.context()),
+                "this group and its epoch");
         require(from.term() >= 0 && from.term() <= Statement.MAX, "a view in 0..2^62");
         require(from.index() >= 0 && from.index() <= Statement.MAX, "an index in 0..2^62");
         require(from.body().length() <= MAX_BODY, "a body of at most " + MAX_BODY + " bytes");
@@ -213,19 +215,19 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
     }
 
     /** Checks signatures. The verifier caches results, so each signature is checked once. Stateless, thread-safe. */
-    record SignatureChecks(Attestation attestation) {
+    record SignatureChecks(SignatureContext signatureContext) {
         Quorums quorums() {
-            return Quorums.of(attestation.members());
+            return Quorums.of(signatureContext.members());
         }
 
         PbftConfig config(Limits limits) {
-            return PbftConfig.of(attestation.settings(), limits);
+            return PbftConfig.of(signatureContext.settings(), limits);
         }
 
         void check(Statement statement) throws BadSignatureException {
-            @Nullable Bytes key = attestation.memberKey().apply(statement.signer());
-            Bytes signed = statement.signedBytes(attestation.context());
-            if (key == null || !attestation.verifier().verify(key, signed, statement.signature())) {
+            @Nullable Bytes key = signatureContext.memberKey().apply(statement.signer());
+            Bytes signed = statement.signedBytes(signatureContext.context());
+            if (key == null || !signatureContext.verifier().verify(key, signed, statement.signature())) {
                 throw new BadSignatureException(statement.toString());
             }
         }
@@ -263,7 +265,8 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
          */
         void requireEnrolled(Iterable<Bundle> bundles) throws MalformedException {
             for (Bundle bundle : bundles) {
-                if (attestation.signedBundles() && !attestation.client().test(bundle)) {
+                if (signatureContext.signedBundles()
+                        && !signatureContext.client().test(bundle)) {
                     throw new MalformedException("a bundle under a client key that is not enrolled at this node");
                 }
             }
@@ -271,10 +274,10 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
 
         /** Whether this group may agree on a bundle: a function of its bytes and the configuration alone. */
         void check(Bundle bundle) throws BadSignatureException {
-            GroupContext context = attestation.context();
+            GroupContext context = signatureContext.context();
             boolean ours = bundle.cluster().equals(context.cluster()) && bundle.group() == context.group();
-            boolean signed = !attestation.signedBundles()
-                    || attestation.verifier().verify(bundle.clientKey(), bundle.signedBytes(), bundle.signature());
+            boolean signed = !signatureContext.signedBundles()
+                    || signatureContext.verifier().verify(bundle.clientKey(), bundle.signedBytes(), bundle.signature());
             if (!ours || !signed) {
                 throw new BadSignatureException("a bundle that no client of this group has signed");
             }

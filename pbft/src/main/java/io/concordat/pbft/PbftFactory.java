@@ -9,8 +9,8 @@ import io.concordat.protocol.PromiseRules;
 import io.concordat.protocol.ProofRules;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
-import io.concordat.protocol.ProtocolFactory.Attestation;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
+import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.ProtocolStart;
 import java.util.List;
 
@@ -32,8 +32,8 @@ public final class PbftFactory implements ProtocolFactory {
     }
 
     @Override
-    public Message.Codec codec(Attestation attestation) {
-        return new PbftCodec(new SignatureChecks(attestation));
+    public Message.Codec codec(SignatureContext signatureContext) {
+        return new PbftCodec(new SignatureChecks(signatureContext));
     }
 
     @Override

@@ -24,7 +24,7 @@ import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProofRules;
 import io.concordat.protocol.ProofRules.Evidence;
 import io.concordat.protocol.ProofRules.ProofContext;
-import io.concordat.protocol.ProtocolFactory.Attestation;
+import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.Map;
 import java.util.SortedMap;
@@ -41,8 +41,8 @@ final class PbftProofs implements ProofRules {
     }
 
     @Override
-    public Examination examine(ProofContext proofContext, int self, LogTail boundary) {
-        return new RecordExamination(proofContext, self, boundary);
+    public Audit examine(ProofContext proofContext, int self, LogTail boundary) {
+        return new RecordAudit(proofContext, self, boundary);
     }
 
     @Override
@@ -119,7 +119,7 @@ final class PbftProofs implements ProofRules {
     }
 
     static SignatureChecks checks(ProofContext proofContext) {
-        return new SignatureChecks(new Attestation(
+        return new SignatureChecks(new SignatureContext(
                 proofContext.context(),
                 proofContext.verifier(),
                 proofContext::key,
@@ -133,7 +133,7 @@ final class PbftProofs implements ProofRules {
      * Checks all records of one replica: the commit certificate of each entry, the stable checkpoint against the log
      * and the snapshot at its index, and every message of its own.
      */
-    static final class RecordExamination implements ProofRules.Examination {
+    static final class RecordAudit implements ProofRules.Audit {
         private final ProofContext proofContext;
         private final int self;
         private final LogTail boundary;
@@ -145,7 +145,7 @@ final class PbftProofs implements ProofRules {
         private @Nullable CheckpointCertificate stable;
         private @Nullable CheckpointCertificate marked;
 
-        RecordExamination(ProofContext proofContext, int self, LogTail boundary) {
+        RecordAudit(ProofContext proofContext, int self, LogTail boundary) {
             this.proofContext = proofContext;
             this.self = self;
             this.boundary = boundary;

@@ -29,7 +29,7 @@ final class SlotExecution {
     private static final long NO_VIEW = 0;
 
     private final PbftCore core;
-    private final Requests requests;
+    private final PendingRequests requests;
     private final SortedMap<Long, Hash> chains = new TreeMap<>();
     private final Deque<Written> written = new ArrayDeque<>();
     private final Deque<Ready> ready = new ArrayDeque<>();
@@ -53,7 +53,7 @@ final class SlotExecution {
     /** An entry that may be executed after write {@code after} is done. */
     private record Ready(LogEntry entry, long after) {}
 
-    SlotExecution(PbftCore core, ProtocolStart start, Requests requests) {
+    SlotExecution(PbftCore core, ProtocolStart start, PendingRequests requests) {
         this.core = core;
         this.requests = requests;
         this.tail = start.tail();

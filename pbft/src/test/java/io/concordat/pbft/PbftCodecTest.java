@@ -37,7 +37,7 @@ import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Message;
-import io.concordat.protocol.ProtocolFactory.Attestation;
+import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.Collections;
 import java.util.List;
@@ -241,7 +241,7 @@ class PbftCodecTest {
     /** A replica that falls behind needs what was agreed on before the key was revoked. */
     @Test
     void F17_aRevokedClientKeyIsRefusedInNewProposalsOnly() throws Exception {
-        Attestation revoked = new Attestation(
+        SignatureContext revoked = new SignatureContext(
                 CONTEXT,
                 (key, message, signature) -> true,
                 TestSignatures::key,

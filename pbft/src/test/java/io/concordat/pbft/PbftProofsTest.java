@@ -27,8 +27,8 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.ProofRules.Audit;
 import io.concordat.protocol.ProofRules.Evidence;
-import io.concordat.protocol.ProofRules.Examination;
 import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.List;
@@ -59,7 +59,7 @@ class PbftProofsTest {
     }
 
     private static @Nullable String firstError(TestMember member, ProofContext proofContext) {
-        Examination examination = PROOFS.examine(proofContext, member.node, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(proofContext, member.node, LogTail.EMPTY);
         for (RecordOp.Put record : member.records()) {
             String error = examination.record(record);
             if (error != null) {
@@ -112,7 +112,7 @@ class PbftProofsTest {
         }
         LogEntry entry = member.entries().get(5);
         RecordOp.Put certificate = Objects.requireNonNull(member.certificate(entry.index()));
-        Examination examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
         for (int at = 0; at < certificate.payload().length(); at++) {
             assertThat(examination.entry(entry, changed(certificate, at, 1 << (at % 8))))
                     .isNotNull();
@@ -133,7 +133,7 @@ class PbftProofsTest {
     void anEntryNeedsTheCertificateOfItsOwnBatchAtItsOwnIndex() {
         TestMember member = busy().member(3);
         LogEntry entry = member.entries().get(5);
-        Examination examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
         assertThat(examination.entry(entry, null)).contains("nothing proves");
         assertThat(examination.entry(entry, member.certificate(entry.index() + 1)))
                 .contains("slot 7");
@@ -166,7 +166,7 @@ class PbftProofsTest {
         LogEntry sixty4 = busy().member(3).entries().get(63);
         assertThat(sixty4.index()).isEqualTo(64);
 
-        Examination examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
         assertThat(examination.record(record)).isNull();
         assertThat(examination.entry(
                         sixty4,
@@ -176,14 +176,14 @@ class PbftProofsTest {
         assertThat(examination.end(new LogTail(0, 63, A))).contains("a checkpoint at 64");
         assertThat(examination.end(new LogTail(0, 64, A))).isNull();
 
-        Examination later = PROOFS.examine(PROOF_CONTEXT, 3, new LogTail(0, 64, B));
+        Audit later = PROOFS.examine(PROOF_CONTEXT, 3, new LogTail(0, 64, B));
         assertThat(later.record(record)).isNull();
         assertThat(later.end(new LogTail(0, 70, B))).contains("another history");
     }
 
     @Test
     void aSnapshotIsWhatAQuorumHasSignedInPositionStateAndSize() {
-        Examination examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
+        Audit examination = PROOFS.examine(PROOF_CONTEXT, 3, LogTail.EMPTY);
         assertThat(examination.snapshot(snapshot(64, A, B, 100))).contains("nothing proves");
         assertThat(examination.record(PbftRecords.marked(TestSignatures.checkpoint(64, FOUR))))
                 .isNull();

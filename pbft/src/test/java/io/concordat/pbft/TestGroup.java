@@ -14,7 +14,7 @@ import io.concordat.pbft.PbftCodec.SignatureChecks;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
-import io.concordat.protocol.ProtocolFactory.Attestation;
+import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -143,7 +143,7 @@ final class TestGroup {
     }
 
     static PbftCodec codec(GroupContext context, Verifier verifier, boolean signedBundles, int size) {
-        return new PbftCodec(new SignatureChecks(new Attestation(
+        return new PbftCodec(new SignatureChecks(new SignatureContext(
                 context,
                 verifier,
                 TestSignatures::key,

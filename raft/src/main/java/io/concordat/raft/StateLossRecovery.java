@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * log of that round's leader. It has recovered when its log has reached that leader's last index.
  */
 final class StateLossRecovery {
-    private enum Degree {
+    private enum LossKind {
         INTACT,
         SHORT_LOG,
         STATE_LOSS
@@ -28,7 +28,7 @@ final class StateLossRecovery {
 
     private final RaftCore core;
     private final TreeMap<Integer, StateReply> replies = new TreeMap<>();
-    private Degree degree = Degree.INTACT;
+    private LossKind degree = LossKind.INTACT;
     private LogTail acknowledged = LogTail.EMPTY;
     private String reason = "";
     private long nonce;
@@ -39,7 +39,7 @@ final class StateLossRecovery {
     StateLossRecovery(RaftCore core, Recovery start) {
         this.core = core;
         if (start instanceof Recovery.ShortLog shortLog) {
-            degree = Degree.SHORT_LOG;
+            degree = LossKind.SHORT_LOG;
             acknowledged = new LogTail(shortLog.term(), shortLog.index(), Hash.ZERO);
         } else if (start instanceof Recovery.StateLoss loss) {
             begin(loss.reason());
@@ -47,27 +47,27 @@ final class StateLossRecovery {
     }
 
     boolean stateLost() {
-        return degree == Degree.STATE_LOSS;
+        return degree == LossKind.STATE_LOSS;
     }
 
     /** Whether this replica may start an election: its log holds everything that it has acknowledged. */
     boolean mayCampaign() {
-        return degree == Degree.INTACT;
+        return degree == LossKind.INTACT;
     }
 
     /** Whether a candidate whose log ends there holds everything that this replica has acknowledged. */
     boolean mayVoteFor(long lastTerm, long lastIndex) {
-        return degree == Degree.INTACT
-                || (degree == Degree.SHORT_LOG && Voter.isUpToDate(lastTerm, lastIndex, acknowledged));
+        return degree == LossKind.INTACT
+                || (degree == LossKind.SHORT_LOG && Voter.isUpToDate(lastTerm, lastIndex, acknowledged));
     }
 
     /** The highest index that this replica may have acknowledged beyond its log; 0 if there is none. */
     long knownAcknowledged() {
-        return degree == Degree.SHORT_LOG ? acknowledged.index() : 0;
+        return degree == LossKind.SHORT_LOG ? acknowledged.index() : 0;
     }
 
     void begin(String why) {
-        degree = Degree.STATE_LOSS;
+        degree = LossKind.STATE_LOSS;
         reason = why;
         newRound();
         askAt = Long.MIN_VALUE;
@@ -98,7 +98,7 @@ final class StateLossRecovery {
     }
 
     void tick() {
-        if (degree != Degree.STATE_LOSS || (goal >= 0 && goalTerm == core.term())) {
+        if (degree != LossKind.STATE_LOSS || (goal >= 0 && goalTerm == core.term())) {
             return;
         }
         if (goal >= 0) {
@@ -120,7 +120,7 @@ final class StateLossRecovery {
 
     void received(int sender, StateReply reply) {
         boolean other = core.members().contains(sender) && sender != core.self;
-        if (degree != Degree.STATE_LOSS || goal >= 0 || !other || reply.nonce() != nonce || reply.stateLost()) {
+        if (degree != LossKind.STATE_LOSS || goal >= 0 || !other || reply.nonce() != nonce || reply.stateLost()) {
             return;
         }
         replies.put(sender, reply);
@@ -150,15 +150,15 @@ final class StateLossRecovery {
      * lost its state has recovered.
      */
     boolean refilled(long matched) {
-        if (degree == Degree.SHORT_LOG) {
+        if (degree == LossKind.SHORT_LOG) {
             LogTail tail = core.log.tail();
             if (tail.atLeast(acknowledged.term(), acknowledged.index()) && core.log.durable() >= tail.index()) {
-                degree = Degree.INTACT;
+                degree = LossKind.INTACT;
             }
             return false;
         }
-        if (degree == Degree.STATE_LOSS && goal >= 0 && goalTerm == core.term() && matched >= goal) {
-            degree = Degree.INTACT;
+        if (degree == LossKind.STATE_LOSS && goal >= 0 && goalTerm == core.term() && matched >= goal) {
+            degree = LossKind.INTACT;
             newRound();
             return true;
         }

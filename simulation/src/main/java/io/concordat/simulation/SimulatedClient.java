@@ -11,7 +11,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
-import io.concordat.simulation.internal.ServiceUser;
+import io.concordat.simulation.internal.SimulatedServiceClient;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.time.Incarnation;
@@ -59,7 +59,7 @@ final class SimulatedClient {
     private @Nullable ClientSession session;
     private long timeToLive;
     private long pausedUntil;
-    private @Nullable ServiceUser services;
+    private @Nullable SimulatedServiceClient services;
     private boolean opening;
     private boolean quiet;
     private boolean rests;
@@ -145,7 +145,7 @@ final class SimulatedClient {
                 ClientSetup.Timeouts.DEFAULTS,
                 cluster.plan.protocol.replies()));
         if (cluster.services) {
-            services = new ServiceUser(
+            services = new SimulatedServiceClient(
                     client,
                     next.toString(),
                     cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT),

@@ -4,7 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.simulation.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
-import io.concordat.simulation.internal.ServiceUser;
+import io.concordat.simulation.internal.SimulatedServiceClient;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.Arrays;
@@ -153,7 +153,7 @@ final class SimulationRun {
             // Where sessions are few, a client may have to wait until those of its ended incarnations expire.
             await(
                     "fresh-requests-served",
-                    BOUND + (write && cluster.services ? ServiceUser.SESSION_NANOS : 0),
+                    BOUND + (write && cluster.services ? SimulatedServiceClient.SESSION_NANOS : 0),
                     () -> served == requests,
                     () -> (requests - served) + " of " + requests + " fresh requests are not served; " + describe());
         }

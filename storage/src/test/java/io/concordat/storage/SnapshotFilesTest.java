@@ -13,7 +13,7 @@ import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.SnapshotWriter;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.Writing;
+import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark;
@@ -57,7 +57,7 @@ class SnapshotFilesTest {
                 event -> taken.add(((Event.SnapshotReady) event).mark()));
         taking.take(
                 new FrozenGroup(6, 0, state.freeze(), null),
-                new Writing.Metadata(1, Hash.ZERO, StoredNode.GENESIS, Pace.NONE));
+                new WriteJob.Metadata(1, Hash.ZERO, StoredNode.GENESIS, Pace.NONE));
         while (taken.isEmpty()) {
             node.loop.advance(1_000_000_000L);
         }

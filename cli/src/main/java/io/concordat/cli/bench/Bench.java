@@ -1,8 +1,8 @@
 package io.concordat.cli.bench;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.concordat.cli.Target;
-import io.concordat.cli.bench.Driver.Meter;
+import io.concordat.cli.ClientOptions;
+import io.concordat.cli.bench.LoadGenerator.Meter;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
@@ -30,7 +30,7 @@ public final class Bench {
     /** The first of them is asked for statistics. */
     private final ClusterConnection connection;
 
-    private final Load load;
+    private final BenchWorkload load;
     private final Meter meter = new Meter();
     private final int held;
     private final int waiters;
@@ -42,7 +42,7 @@ public final class Bench {
     public Bench(BenchPlan plan, List<ClusterConnection> connections, int held, int waiters) {
         this.plan = plan;
         this.connection = connections.get(0);
-        this.load = new Load(
+        this.load = new BenchWorkload(
                 plan, connections.stream().map(ClusterConnection::client).toList());
         this.held = held;
         this.waiters = waiters;
@@ -51,22 +51,22 @@ public final class Bench {
     /** The statistics, by the keys of the JSON result. */
     public Map<String, Object> run(Duration timeout) throws InterruptedException {
         load.open(timeout);
-        Load.hold(connection.client(), held, waiters, timeout);
-        Driver driver = new Driver(plan, load, meter);
+        BenchWorkload.hold(connection.client(), held, waiters, timeout);
+        LoadGenerator driver = new LoadGenerator(plan, load, meter);
         driver.start();
-        Driver.sleep(plan.warmup());
-        Moment before = moment();
+        LoadGenerator.sleep(plan.warmup());
+        Sample before = moment();
         meter.begin();
-        Driver.sleep(plan.duration());
+        LoadGenerator.sleep(plan.duration());
         meter.end();
-        Moment after = moment();
-        Target.await(driver.stop(), plan.retryTime());
+        Sample after = moment();
+        ClientOptions.await(driver.stop(), plan.retryTime());
         long readBack = 0;
         int wrongKeys = 0;
         if (load.writes()) {
             int key = 0;
             for (CompletableFuture<CounterResult> read : load.readBack()) {
-                long value = Target.await(read, plan.retryTime()).orThrow();
+                long value = ClientOptions.await(read, plan.retryTime()).orThrow();
                 readBack += value;
                 wrongKeys += value == load.acknowledged(key++) ? 0 : 1;
             }
@@ -75,7 +75,7 @@ public final class Bench {
         return statistics(before, after, readBack, wrongKeys);
     }
 
-    private Map<String, Object> statistics(Moment before, Moment after, long readBack, int wrongKeys) {
+    private Map<String, Object> statistics(Sample before, Sample after, long readBack, int wrongKeys) {
         ServerStatistics servers = new ServerStatistics(before.nodes, after.nodes);
         double seconds = (after.nanos - before.nanos) / 1e9;
         double measured = plan.duration().toNanos() / 1e9;
@@ -133,7 +133,7 @@ public final class Bench {
         return out;
     }
 
-    private Moment moment() {
+    private Sample moment() {
         TreeMap<Integer, CompletableFuture<StatusReply>> asked = new TreeMap<>();
         connection
                 .client()
@@ -149,10 +149,10 @@ public final class Bench {
         double cpu = ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
                 ? system.getProcessCpuTime() / 1e9
                 : 0;
-        return new Moment(System.nanoTime(), cpu, nodes, MachineLoad.now());
+        return new Sample(System.nanoTime(), cpu, nodes, MachineLoad.now());
     }
 
-    private record Moment(
+    private record Sample(
             long nanos, double clientCpuSeconds, TreeMap<Integer, StatusReply> nodes, MachineLoad machine) {}
 
     /**

@@ -1,7 +1,7 @@
 package io.concordat.cli.bench;
 
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Target;
 import io.concordat.cli.bench.Bench.BenchPlan;
 import io.concordat.client.ClientGroup;
 import io.concordat.error.ErrorCode;
@@ -55,7 +55,7 @@ final class LimiterBench {
             LimiterClient client =
                     LimiterClient.of(new ClientGroup("main", connection.client(), Duration.ofMinutes(1), timeout));
             if (limiters.isEmpty()) {
-                Target.await(client.store(prefix + "*", limit), timeout);
+                ClientOptions.await(client.store(prefix + "*", limit), timeout);
             }
             limiters.add(client.local(prefix));
         }

@@ -1,9 +1,9 @@
 package io.concordat.cli.command;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.client.Administration;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
@@ -40,11 +40,11 @@ public final class AdminCommands {
                     "Exit status: 0 NODE leads, 1 it does not (TRANSFER_FAILED), 2 no such node, 3 no leader was found,"
                             + " 8 the key is not an administrator's."
                 })
-        int transfer(@Parameters(paramLabel = "NODE") int node, @Mixin Target target, @Mixin Output output) {
+        int transfer(@Parameters(paramLabel = "NODE") int node, @Mixin ClientOptions target, @Mixin Output output) {
             return administer(target, (connection, administration) -> {
                 connection.cluster().node(node);
-                Administration.Leadership now =
-                        Target.await(administration.transferLeadership(node, target.timeout()), target.timeout());
+                Administration.Leadership now = ClientOptions.await(
+                        administration.transferLeadership(node, target.timeout()), target.timeout());
                 output.result(
                         Json.object("leader", now.leader(), "term", now.term()),
                         "node " + now.leader() + " leads term " + now.term());
@@ -74,11 +74,12 @@ public final class AdminCommands {
         int save(
                 @Option(names = "--all", description = "Every node writes one: needed before agreed settings change.")
                         boolean all,
-                @Mixin Target target,
+                @Mixin ClientOptions target,
                 @Mixin Output output) {
             return administer(target, (connection, administration) -> {
                 if (!all) {
-                    long index = Target.await(administration.saveSnapshot(0, target.timeout()), target.timeout());
+                    long index =
+                            ClientOptions.await(administration.saveSnapshot(0, target.timeout()), target.timeout());
                     output.result(Map.of("index", index), "snapshot at index " + index);
                     return;
                 }
@@ -89,7 +90,7 @@ public final class AdminCommands {
                         .forEach(node -> asked.put(node, administration.saveSnapshot(node, target.timeout())));
                 List<Map<String, Object>> rows = new ArrayList<>();
                 asked.forEach((node, index) ->
-                        rows.add(Json.object("index", Target.await(index, target.timeout()), "node", node)));
+                        rows.add(Json.object("index", ClientOptions.await(index, target.timeout()), "node", node)));
                 output.list(rows);
             });
         }
@@ -119,14 +120,14 @@ public final class AdminCommands {
                 })
         int end(
                 @Parameters(paramLabel = "SESSION|KEY", description = "32 or 64 hex digits.") String id,
-                @Mixin Target target,
+                @Mixin ClientOptions target,
                 @Mixin Output output) {
             Bytes parsed = parsed(id);
             return administer(target, (connection, administration) -> {
                 int ended = 0;
                 int more;
                 do {
-                    more = Target.await(administration.endSessions(parsed, target.timeout()), target.timeout());
+                    more = ClientOptions.await(administration.endSessions(parsed, target.timeout()), target.timeout());
                     ended += more;
                 } while (more > 0 && parsed.length() == KEY_BYTES);
                 output.result(Map.of("ended", ended), ended + (ended == 1 ? " session" : " sessions") + " ended");
@@ -141,7 +142,7 @@ public final class AdminCommands {
         }
     }
 
-    private static int administer(Target target, BiConsumer<ClusterConnection, Administration> task) {
+    private static int administer(ClientOptions target, BiConsumer<ClusterConnection, Administration> task) {
         try (ClusterConnection connection = target.connectAsAdmin()) {
             task.accept(connection, Administration.through(connection.client()));
             return 0;

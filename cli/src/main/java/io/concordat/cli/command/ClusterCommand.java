@@ -1,9 +1,9 @@
 package io.concordat.cli.command;
 
 import io.concordat.api.Outcome;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -101,7 +101,7 @@ public final class ClusterCommand {
     private static void requireEqualSettings(NodeProcesses processes, ClusterClient client) {
         for (int node : processes.nodes()) {
             try {
-                Target.await(client.status(node, 0, Duration.ZERO, STATUS_TIMEOUT), STATUS_TIMEOUT);
+                ClientOptions.await(client.status(node, 0, Duration.ZERO, STATUS_TIMEOUT), STATUS_TIMEOUT);
             } catch (CommandFailed e) {
                 if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
                     throw new CommandFailed(
@@ -118,7 +118,7 @@ public final class ClusterCommand {
      * will do, also the one that there is no such service.
      */
     private static void awaitQuery(ClusterClient client, Duration timeout) {
-        Outcome outcome = Target.await(client.query(Services.prefix("health"), timeout), timeout);
+        Outcome outcome = ClientOptions.await(client.query(Services.prefix("health"), timeout), timeout);
         if (outcome instanceof Outcome.Refused refused) {
             throw CommandFailed.of(refused.code(), refused.message());
         }
@@ -129,7 +129,7 @@ public final class ClusterCommand {
 
     private static void awaitJoined(ClusterClient client, int node, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (Target.await(client.status(node, 0, Duration.ZERO, timeout), timeout)
+        while (ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout)
                         .getLeader()
                 == 0) {
             if (System.nanoTime() > deadline) {
@@ -206,7 +206,7 @@ public final class ClusterCommand {
                 throw CommandFailed.usage(
                         argument + " holds no cluster.toml", "a directory written by `concordat init`");
             }
-            return Target.located(argument != null ? argument : option);
+            return ClientOptions.located(argument != null ? argument : option);
         }
 
         NodeProcesses processes() {

@@ -1,8 +1,8 @@
 package io.concordat.cli.command;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Target;
 import io.concordat.client.ClusterClient;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -56,7 +56,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
         TreeMap<Integer, Answer> all = new TreeMap<>(answers);
         asked.forEach((node, future) -> {
             try {
-                all.put(node, new Answer(Target.await(future, timeout), ""));
+                all.put(node, new Answer(ClientOptions.await(future, timeout), ""));
             } catch (CommandFailed e) {
                 all.put(node, new Answer(null, String.valueOf(e.getMessage())));
             }

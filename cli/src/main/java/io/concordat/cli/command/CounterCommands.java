@@ -1,9 +1,9 @@
 package io.concordat.cli.command;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
@@ -43,12 +43,12 @@ public final class CounterCommands {
                             description = "Let this node answer, leader or not; as linearizable as the leader itself.")
                     @Nullable
                     Integer from,
-            @Mixin Target target,
+            @Mixin ClientOptions target,
             @Mixin Output output) {
         try (ClusterConnection connection = target.connect()) {
             int node = from == null ? 0 : connection.cluster().node(from).node();
             CounterClient counters = CounterClient.mounted(target.reader(connection, node));
-            CounterResult result = Target.await(counters.get(name), target.timeout());
+            CounterResult result = ClientOptions.await(counters.get(name), target.timeout());
             if (result instanceof CounterResult.Unknown unknown) {
                 // A read changes nothing: without an answer it certainly had no effect.
                 throw new CommandFailed(ErrorCode.NO_QUORUM, unknown.message(), "");
@@ -99,14 +99,14 @@ public final class CounterCommands {
     int list(
             @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "", description = "Names begin with it.")
                     String prefix,
-            @Mixin Target target,
+            @Mixin ClientOptions target,
             @Mixin Output output) {
         try (ClusterConnection connection = target.connect()) {
             CounterClient counters = CounterClient.mounted(target.reader(connection, 0));
             Bytes after = Bytes.EMPTY;
             CounterList page;
             do {
-                page = Target.await(counters.list(prefix, after), target.timeout());
+                page = ClientOptions.await(counters.list(prefix, after), target.timeout());
                 for (CounterList.Entry entry : page.entries()) {
                     after = entry.name();
                     Map<String, Object> object = Json.object("name", after.toUtf8(), "value", entry.value());
@@ -125,10 +125,11 @@ public final class CounterCommands {
 
     private static int write(
             String name, WriteOptions options, Function<CounterClient, CompletableFuture<CounterResult>> command) {
-        Target target = options.target;
+        ClientOptions target = options.target;
         try (ClusterConnection connection = options.connect()) {
             return target.inSession(connection, (session, link) -> {
-                CounterResult result = Target.await(command.apply(CounterClient.mounted(link)), target.timeout());
+                CounterResult result =
+                        ClientOptions.await(command.apply(CounterClient.mounted(link)), target.timeout());
                 try {
                     return show(name, result, options.output);
                 } finally {

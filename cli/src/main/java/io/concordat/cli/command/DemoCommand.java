@@ -1,9 +1,9 @@
 package io.concordat.cli.command;
 
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
-import io.concordat.cli.Target;
 import io.concordat.client.ClientSession;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -140,7 +140,7 @@ public final class DemoCommand extends ResultCommand {
             }
             connection = ClusterConnection.open(cluster, ClientFile.read(directory.resolve(ClientFile.NAME)), "main");
             ClientSession session =
-                    Target.await(connection.client().openSession(Duration.ofMinutes(1), TIMEOUT), TIMEOUT);
+                    ClientOptions.await(connection.client().openSession(Duration.ofMinutes(1), TIMEOUT), TIMEOUT);
             counters = CounterClient.mounted(ServiceLink.of(
                     command -> session.submit(command, TIMEOUT),
                     query -> connection.client().query(query, TIMEOUT)));
@@ -165,11 +165,11 @@ public final class DemoCommand extends ResultCommand {
         }
 
         long add(String name) {
-            return Target.await(counters.add(name, 1), TIMEOUT).orThrow();
+            return ClientOptions.await(counters.add(name, 1), TIMEOUT).orThrow();
         }
 
         long get(String name) {
-            return Target.await(counters.get(name), TIMEOUT).orThrow();
+            return ClientOptions.await(counters.get(name), TIMEOUT).orThrow();
         }
 
         int leader() {

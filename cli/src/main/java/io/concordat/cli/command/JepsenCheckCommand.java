@@ -49,7 +49,7 @@ public final class JepsenCheckCommand extends ResultCommand {
     static final int UNDECIDED = 9;
 
     /** Which checker judges. */
-    enum Which {
+    enum CheckerChoice {
         NATIVE,
         KNOSSOS,
         BOTH
@@ -83,7 +83,7 @@ public final class JepsenCheckCommand extends ResultCommand {
             names = "--checker",
             paramLabel = "native|knossos|both",
             description = "Which checker judges (default native); both must agree.")
-    private Which checker = Which.NATIVE;
+    private CheckerChoice checker = CheckerChoice.NATIVE;
 
     @Option(names = "--knossos-classpath", paramLabel = "PATH", description = "Where Knossos and Clojure are.")
     private @Nullable String knossosClassPath = System.getenv("CONCORDAT_KNOSSOS");
@@ -114,12 +114,12 @@ public final class JepsenCheckCommand extends ResultCommand {
             History read = HistoryFile.read(file);
             History history = nil == Nil.ABSENT ? read.withNilAsAbsent() : read;
             Model<?> chosen = Models.named(model, history.notation(), initial);
-            Validity byKnossos = checker == Which.NATIVE ? null : knossos(chosen, history);
-            Judgement judgement = checker == Which.KNOSSOS && byKnossos != null
+            Validity byKnossos = checker == CheckerChoice.NATIVE ? null : knossos(chosen, history);
+            Judgement judgement = checker == CheckerChoice.KNOSSOS && byKnossos != null
                     ? new Judgement(byKnossos, null, List.of("knossos"))
                     : Checker.standard().judge(chosen, history, SearchBudget.of(limit.toNanos()));
             print(file, history, judgement, (System.nanoTime() - began) / 1e9);
-            if (checker == Which.BOTH && byKnossos != null) {
+            if (checker == CheckerChoice.BOTH && byKnossos != null) {
                 compare(file, judgement.validity(), byKnossos);
             }
             if (report != null) {

@@ -1,9 +1,9 @@
 package io.concordat.cli.command;
 
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
-import io.concordat.cli.Target;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.jepsen.cluster.LinkConditions;
@@ -161,7 +161,7 @@ public final class JepsenCommand {
             } finally {
                 finished.countDown();
             }
-            Target.removeHook(hook);
+            ClientOptions.removeHook(hook);
             return status;
         }
 

@@ -1,9 +1,9 @@
 package io.concordat.cli.command;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
@@ -72,7 +72,7 @@ public final class LimitCommands {
             @Option(names = "--cost", paramLabel = "N", defaultValue = "1", description = "Tokens (default 1).")
                     long cost,
             @Mixin Limit limit,
-            @Mixin Target target,
+            @Mixin ClientOptions target,
             @Mixin Output output) {
         positive(cost);
         RateLimit given = limit.given();
@@ -85,7 +85,7 @@ public final class LimitCommands {
             @Option(names = "--cost", paramLabel = "N", defaultValue = "1", description = "Tokens (default 1).")
                     long cost,
             @Mixin Limit limit,
-            @Mixin Target target,
+            @Mixin ClientOptions target,
             @Mixin Output output) {
         positive(cost);
         RateLimit given = limit.given();
@@ -96,7 +96,7 @@ public final class LimitCommands {
     void set(
             @Parameters(paramLabel = "NAME|PREFIX*") String name,
             @Mixin Limit limit,
-            @Mixin Target target,
+            @Mixin ClientOptions target,
             @Mixin Output output) {
         RateLimit given = limit.given();
         if (given == null) {
@@ -107,7 +107,8 @@ public final class LimitCommands {
     }
 
     @Command(name = "rm", description = "Remove a stored limit. What was consumed is kept.")
-    void remove(@Parameters(paramLabel = "NAME|PREFIX*") String name, @Mixin Target target, @Mixin Output output) {
+    void remove(
+            @Parameters(paramLabel = "NAME|PREFIX*") String name, @Mixin ClientOptions target, @Mixin Output output) {
         write(target, limiter -> limiter.remove(name).thenApply(removed -> name));
         output.result(Map.of("name", name, "removed", true), name + " has no limit of its own any more");
     }
@@ -115,7 +116,7 @@ public final class LimitCommands {
     @Command(name = "ls", description = "Stored limits, and the names in use with what is left for them.")
     void list(
             @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "") String prefix,
-            @Mixin Target target,
+            @Mixin ClientOptions target,
             @Mixin Output output) {
         List<Map<String, Object>> rows = new ArrayList<>();
         try (ClusterConnection connection = target.connect()) {
@@ -123,7 +124,7 @@ public final class LimitCommands {
             Bytes after = Bytes.EMPTY;
             Listed page;
             do {
-                page = Target.awaitRead(limiter.list(prefix, after), target.timeout());
+                page = ClientOptions.awaitRead(limiter.list(prefix, after), target.timeout());
                 for (Listed.Entry entry : page.entries()) {
                     Map<String, Object> row = described(entry.name().toUtf8(), entry.limit());
                     row.put("inUse", entry.used());
@@ -143,18 +144,19 @@ public final class LimitCommands {
         }
     }
 
-    private static <T> T write(Target target, Function<LimiterClient, CompletableFuture<T>> command) {
+    private static <T> T write(ClientOptions target, Function<LimiterClient, CompletableFuture<T>> command) {
         try (ClusterConnection connection = target.connect()) {
             return target.inSession(
                     connection,
-                    (session, link) -> Target.await(command.apply(LimiterClient.mounted(link)), target.timeout()));
+                    (session, link) ->
+                            ClientOptions.await(command.apply(LimiterClient.mounted(link)), target.timeout()));
         }
     }
 
-    private static <T> T read(Target target, Function<LimiterClient, CompletableFuture<T>> query) {
+    private static <T> T read(ClientOptions target, Function<LimiterClient, CompletableFuture<T>> query) {
         try (ClusterConnection connection = target.connect()) {
             LimiterClient limiter = LimiterClient.mounted(target.reader(connection, 0));
-            return Target.awaitRead(query.apply(limiter), target.timeout());
+            return ClientOptions.awaitRead(query.apply(limiter), target.timeout());
         }
     }
 

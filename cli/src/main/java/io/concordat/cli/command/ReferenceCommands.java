@@ -1,9 +1,9 @@
 package io.concordat.cli.command;
 
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
-import io.concordat.cli.Target;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
@@ -126,7 +126,7 @@ public final class ReferenceCommands {
         @Command(name = "print", description = "Effective values and where they come from; of a node when named.")
         void print(
                 @Parameters(paramLabel = "DIR/node-I", arity = "0..1") @Nullable Path home,
-                @Mixin Target target,
+                @Mixin ClientOptions target,
                 @Mixin Output output) {
             Path directory = home == null ? target.directory() : home;
             ClusterFile cluster = ClusterFile.read(directory.resolve(ClusterFile.NAME));

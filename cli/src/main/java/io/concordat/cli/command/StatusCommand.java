@@ -1,10 +1,10 @@
 package io.concordat.cli.command;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand.ClientCommand;
-import io.concordat.cli.Target;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
@@ -74,7 +74,7 @@ public final class StatusCommand extends ClientCommand {
         Map<Integer, Integer> found = new TreeMap<>();
         asked.forEach((node, future) -> {
             try {
-                found.put(node, Target.await(future, PROOF_WAIT).size());
+                found.put(node, ClientOptions.await(future, PROOF_WAIT).size());
             } catch (CommandFailed e) {
                 Output.say("node " + node + " does not say what evidence it keeps: " + e.getMessage());
             }
@@ -132,8 +132,8 @@ public final class StatusCommand extends ClientCommand {
         @Override
         public Integer call() {
             try (ClusterConnection connection = target.connect()) {
-                Target.close(
-                        Target.await(connection.client().openSession(SESSION, target.timeout()), target.timeout()));
+                ClientOptions.close(ClientOptions.await(
+                        connection.client().openSession(SESSION, target.timeout()), target.timeout()));
                 output.result(Map.of("healthy", true), "healthy");
                 return 0;
             } catch (CommandFailed e) {

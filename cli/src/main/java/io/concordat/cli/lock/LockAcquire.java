@@ -1,8 +1,8 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Target;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.client.ClientSession;
 import io.concordat.error.ErrorCode;
@@ -51,7 +51,7 @@ final class LockAcquire implements Callable<Integer> {
     @Override
     public Integer call() {
         mode.need();
-        Target target = write.target;
+        ClientOptions target = write.target;
         if (ttl.isZero()) {
             throw CommandFailed.usage("a hold of no time is none", "--ttl 1s or more");
         }
@@ -60,7 +60,7 @@ final class LockAcquire implements Callable<Integer> {
                 ? SessionFile.create(target.directory(), ttl)
                 : SessionFile.read(target.directory(), named);
         try (ClusterConnection connection = write.connect()) {
-            LockCalls calls = new LockCalls(connection.client(), Target.SESSION, target.timeout());
+            LockCalls calls = new LockCalls(connection.client(), ClientOptions.SESSION, target.timeout());
             CompletableFuture<ClientSession> holder =
                     file == null ? null : file.open(connection.client(), target.timeout());
             // A session opened for this lock is of no use without it.
@@ -69,7 +69,7 @@ final class LockAcquire implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(hook);
             boolean held = false;
             try {
-                ClientSession opened = holder == null ? null : Target.awaitRead(holder, target.timeout());
+                ClientSession opened = holder == null ? null : ClientOptions.awaitRead(holder, target.timeout());
                 LockOwner owner = named != null
                         ? LockCalls.owner(named)
                         : new LockOwner(Objects.requireNonNull(opened).id(), Bytes.EMPTY);
@@ -93,7 +93,7 @@ final class LockAcquire implements Callable<Integer> {
                     write.saveReceipt(connection, calls.session().id());
                 }
             } finally {
-                Target.removeHook(hook);
+                ClientOptions.removeHook(hook);
                 close(calls, held ? null : unused);
             }
         }
@@ -118,7 +118,7 @@ final class LockAcquire implements Callable<Integer> {
             Duration left = mode.wait == null
                     ? LONGEST_WAIT
                     : mode.wait.minusNanos(System.nanoTime() - began).plus(write.target.timeout());
-            LockEvent event = Target.await(calls.event(queued.ticket()), left);
+            LockEvent event = ClientOptions.await(calls.event(queued.ticket()), left);
             if (event instanceof LockEvent.Granted granted) {
                 return new Hold(granted.fence(), granted.holds(), granted.deadline() - granted.clusterNanos());
             }

@@ -2,8 +2,8 @@ package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Target;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
@@ -42,14 +42,14 @@ public final class LockCalls implements ClientSession.Listener {
     }
 
     public ClientSession session() {
-        return Target.awaitRead(opening, timeout);
+        return ClientOptions.awaitRead(opening, timeout);
     }
 
     /** The reply to one command, within the timeout that began with this object. */
     LockReply ask(LockCommand command) {
         session();
         Duration left = Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime()));
-        return Target.await(submit(command, Bytes.EMPTY, left), left);
+        return ClientOptions.await(submit(command, Bytes.EMPTY, left), left);
     }
 
     /** {@code payload} is carried along and ignored. Fails when the group did not execute the command. */
@@ -108,7 +108,7 @@ public final class LockCalls implements ClientSession.Listener {
 
     static void close(@Nullable CompletableFuture<ClientSession> session) {
         if (session != null && session.isDone() && !session.isCompletedExceptionally()) {
-            Target.close(session.join());
+            ClientOptions.close(session.join());
         }
     }
 

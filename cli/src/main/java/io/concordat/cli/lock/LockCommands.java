@@ -1,9 +1,9 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.client.Administration;
 import io.concordat.error.ErrorCode;
@@ -98,12 +98,12 @@ public final class LockCommands extends LockRun {
     }
 
     @Command(name = "ls", description = "Locks in use: who holds them, how many wait.")
-    void ls(@Mixin Target where, @Mixin Output out) {
+    void ls(@Mixin ClientOptions where, @Mixin Output out) {
         new LockLists(where).all(out);
     }
 
     @Command(name = "info", description = "One lock: holders, fences, and the queue in its order.")
-    void info(@Parameters(paramLabel = "NAME") String name, @Mixin Target where, @Mixin Output out) {
+    void info(@Parameters(paramLabel = "NAME") String name, @Mixin ClientOptions where, @Mixin Output out) {
         new LockLists(where).one(name, out);
     }
 
@@ -113,12 +113,12 @@ public final class LockCommands extends LockRun {
                 LockClient locks = new LockClient(connection.client(), LockOptions.DEFAULTS.withTimeout(timeout))) {
             Administration administration = Administration.through(connection.client());
             List<String> ended = new ArrayList<>();
-            for (LockView lock : Target.await(locks.ask(new LockQuery.Info(Bytes.utf8(name), 0)), timeout)
+            for (LockView lock : ClientOptions.await(locks.ask(new LockQuery.Info(Bytes.utf8(name), 0)), timeout)
                     .locks()) {
                 for (LockView.Holder holder : lock.holders()) {
                     Bytes session = holder.owner().session();
                     if (!ended.contains(session.toHex())) {
-                        Target.await(administration.endSessions(session, timeout), timeout);
+                        ClientOptions.await(administration.endSessions(session, timeout), timeout);
                         ended.add(session.toHex());
                     }
                 }
@@ -136,9 +136,9 @@ public final class LockCommands extends LockRun {
     private static LockReply ask(WriteOptions write, LockCommand command, @Nullable SessionFile holder) {
         Duration timeout = write.target.timeout();
         try (ClusterConnection connection = write.connect()) {
-            LockCalls calls = new LockCalls(connection.client(), Target.SESSION, timeout);
+            LockCalls calls = new LockCalls(connection.client(), ClientOptions.SESSION, timeout);
             if (holder != null) {
-                Target.awaitRead(holder.open(connection.client(), timeout), timeout);
+                ClientOptions.awaitRead(holder.open(connection.client(), timeout), timeout);
             }
             LockReply reply = calls.ask(command);
             write.saveReceipt(connection, calls.session().id());

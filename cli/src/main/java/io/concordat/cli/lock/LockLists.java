@@ -1,8 +1,8 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.lock.LockClient;
@@ -27,9 +27,9 @@ import picocli.CommandLine.Option;
 
 /** What the lock service lists, page after page. */
 final class LockLists {
-    private final Target target;
+    private final ClientOptions target;
 
-    LockLists(Target target) {
+    LockLists(ClientOptions target) {
         this.target = target;
     }
 
@@ -76,14 +76,14 @@ final class LockLists {
         try (ClusterConnection connection = target.connect();
                 LockClient locks = new LockClient(connection.client(), LockOptions.DEFAULTS.withTimeout(timeout))) {
             LockQuery query = first;
-            LockPage page = Target.await(locks.ask(query), timeout);
+            LockPage page = ClientOptions.await(locks.ask(query), timeout);
             while (!page.locks().isEmpty() || !page.waiters().isEmpty()) {
                 LockQuery following = next.apply(page);
                 if (!page.more() || following.equals(query)) {
                     return;
                 }
                 query = following;
-                page = Target.await(locks.ask(query), timeout);
+                page = ClientOptions.await(locks.ask(query), timeout);
             }
         }
     }
@@ -175,7 +175,7 @@ final class LockLists {
         private Form form = Form.text;
 
         @Mixin
-        private Target target = new Target();
+        private ClientOptions target = new ClientOptions();
 
         @Override
         public Integer call() {

@@ -1,8 +1,8 @@
 package io.concordat.cli.lock;
 
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand.ClientCommand;
-import io.concordat.cli.Target;
 import io.concordat.error.ErrorCode;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.lock.HeldLock;
@@ -73,7 +73,7 @@ abstract class LockRun extends ClientCommand {
             Thread hook = new Thread(locks::close, "leave-the-queue");
             Runtime.getRuntime().addShutdownHook(hook);
             HeldLock held = locks.acquire(new LockRequest(arguments.get(0), mode.need(), mode.wait, "run"));
-            Target.removeHook(hook);
+            ClientOptions.removeHook(hook);
             return child(held);
         } catch (IllegalArgumentException e) {
             throw CommandFailed.usage(String.valueOf(e.getMessage()), "a shorter --ttl");

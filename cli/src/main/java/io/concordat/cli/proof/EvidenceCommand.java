@@ -2,9 +2,9 @@ package io.concordat.cli.proof;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class EvidenceCommand {
     @Command(name = "ls", description = "One line per piece: who signed both, in which view, and who keeps it.")
-    void ls(@Mixin Source source, @Mixin Target target, @Mixin Output output) throws IOException {
+    void ls(@Mixin Source source, @Mixin ClientOptions target, @Mixin Output output) throws IOException {
         output.list(Collected.from(source.node, target).list());
     }
 
@@ -55,7 +55,7 @@ public final class EvidenceCommand {
     void export(
             @Parameters(paramLabel = "FILE") Path file,
             @Mixin Source source,
-            @Mixin Target target,
+            @Mixin ClientOptions target,
             @Mixin Output output)
             throws IOException {
         List<String> lines = Collected.from(source.node, target).export();
@@ -91,7 +91,7 @@ public final class EvidenceCommand {
         }
 
         /** From a stopped node's directory, or from the whole cluster when {@code home} is null. */
-        static Collected from(@Nullable Path home, Target target) throws IOException {
+        static Collected from(@Nullable Path home, ClientOptions target) throws IOException {
             if (home != null) {
                 Collected found = new Collected(ClusterFile.read(home.resolve(ClusterFile.NAME)), target.group());
                 found.read(home);
@@ -105,13 +105,13 @@ public final class EvidenceCommand {
         }
 
         /** Asks all nodes, and reads the directory of a node that does not answer. */
-        private void ask(ClusterConnection connection, Target target) throws IOException {
+        private void ask(ClusterConnection connection, ClientOptions target) throws IOException {
             Proofs proofs = Proofs.through(connection.client());
             TreeMap<Integer, String> silent = new TreeMap<>();
             for (ClusterFile.NodeEntry entry : cluster.nodes()) {
                 int node = entry.node();
                 try {
-                    add(node, Target.await(proofs.evidence(node, target.timeout()), target.timeout()));
+                    add(node, ClientOptions.await(proofs.evidence(node, target.timeout()), target.timeout()));
                 } catch (CommandFailed e) {
                     Path home = target.directory().resolve("node-" + node);
                     if (Files.exists(home.resolve(NodeFile.DATA))) {

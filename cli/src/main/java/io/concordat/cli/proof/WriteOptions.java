@@ -2,9 +2,9 @@ package io.concordat.cli.proof;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.cli.Target;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
@@ -26,7 +26,7 @@ public final class WriteOptions {
     private static final long FIRST = 1;
 
     @Mixin
-    public final Target target = new Target();
+    public final ClientOptions target = new ClientOptions();
 
     @Mixin
     public final Output output = new Output();
@@ -73,7 +73,7 @@ public final class WriteOptions {
         ClusterFile cluster = connection.cluster();
         ProofContext proofContext =
                 ProofFile.proofContext(cluster, cluster.group(target.group()).id());
-        Receipt receipt = Target.await(
+        Receipt receipt = ClientOptions.await(
                 Proofs.through(connection.client())
                         .receipt(session, FIRST, ProofFile.receiptCheck(cluster, proofContext), target.timeout()),
                 target.timeout());

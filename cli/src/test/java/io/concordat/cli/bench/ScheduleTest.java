@@ -2,7 +2,7 @@ package io.concordat.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.cli.bench.Driver.Schedule;
+import io.concordat.cli.bench.LoadGenerator.Schedule;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {

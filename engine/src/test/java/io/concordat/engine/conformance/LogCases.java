@@ -53,13 +53,13 @@ final class LogCases {
     }
 
     /** A writer driven by hand, and what it reported. */
-    private static final class Writing {
+    private static final class WriteJob {
         private final DrivenLoop loop = new DrivenLoop();
         private final LogWriter writer;
         private final List<Long> written = new ArrayList<>();
         private int submitted;
 
-        private Writing(Disk disk) {
+        private WriteJob(Disk disk) {
             writer = new LogWriter(loop, disk, loop);
         }
 
@@ -114,7 +114,7 @@ final class LogCases {
             RecordLog.format(disk, context(0), GENESIS, 1);
             RecordLog.format(disk, context(1), GENESIS, 1);
             OpenedLog[] logs = {open(disk, 0), open(disk, 1)};
-            Writing writing = new Writing(disk);
+            WriteJob writing = new WriteJob(disk);
             for (int group = 0; group < 2; group++) {
                 tails[group] = logs[group].tail();
                 for (long seq = 1; seq <= 50 + group; seq++) {
@@ -143,7 +143,7 @@ final class LogCases {
         try (Disk disk = location.open()) {
             RecordLog.format(disk, context(0), GENESIS, 1);
             OpenedLog opened = open(disk, 0);
-            Writing writing = new Writing(disk);
+            WriteJob writing = new WriteJob(disk);
             tail = opened.tail();
             for (long seq = 1; seq <= 10; seq++) {
                 LogEntry entry = after(tail, 1, 0);

@@ -1,7 +1,7 @@
 package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
-import io.concordat.jepsen.check.Engine.Decider;
+import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.model.Model;
 import java.util.LinkedHashSet;
@@ -24,8 +24,8 @@ public final class Checker {
     private static final long FIRST_NANOS = 300_000_000;
 
     private final List<Decider> deciders = List.of(new LockDecider(), new CounterSweep(), new RegisterZones());
-    private final Engine frontier = new FrontierSearch();
-    private final List<Engine> engines = List.of(frontier, new TreeSearch());
+    private final SearchAlgorithm frontier = new FrontierSearch();
+    private final List<SearchAlgorithm> engines = List.of(frontier, new TreeSearch());
 
     private Checker() {}
 
@@ -110,7 +110,7 @@ public final class Checker {
         }
     }
 
-    private static <S> Verdict decide(Engine engine, Problem<S> problem, SearchBudget budget) {
+    private static <S> Verdict decide(SearchAlgorithm engine, Problem<S> problem, SearchBudget budget) {
         try {
             return engine.decide(problem, budget);
         } catch (OutOfMemoryError e) {

@@ -2,7 +2,7 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.ConfigurationSearch.Configuration;
 import io.concordat.jepsen.check.ConfigurationSearch.Trail;
-import io.concordat.jepsen.check.Engine.Decider;
+import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.model.Counter;
 import java.util.ArrayList;

@@ -114,12 +114,12 @@ public final class Knossos implements AutoCloseable {
         }
     }
 
-    private interface Reflecting<T> {
+    private interface ReflectiveCall<T> {
         T run() throws ReflectiveOperationException;
     }
 
     /** Clojure finds its namespaces through the loader of the calling thread. */
-    private <T> T inLoader(Reflecting<T> work) throws ReflectiveOperationException {
+    private <T> T inLoader(ReflectiveCall<T> work) throws ReflectiveOperationException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);

@@ -1,6 +1,6 @@
 package io.concordat.jepsen.check;
 
-import io.concordat.jepsen.check.Engine.Decider;
+import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Operation.Interval;
 import io.concordat.jepsen.model.LockModels.OwnedMutex;

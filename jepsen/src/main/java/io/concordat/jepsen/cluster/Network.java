@@ -28,10 +28,10 @@ public final class Network implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("network", true), NioIoHandler.newFactory());
     private final Random random;
     /** Used by the thread only. */
-    private final Map<Way, Link> links = new LinkedHashMap<>();
+    private final Map<Route, Link> links = new LinkedHashMap<>();
 
     /** Who dials whom, by name. */
-    private record Way(String from, String to) {}
+    private record Route(String from, String to) {}
 
     /**
      * The addresses of a link.
@@ -58,7 +58,7 @@ public final class Network implements AutoCloseable {
         if (!listening.isSuccess()) {
             throw new IOException("cannot listen at " + ends.listen(), listening.cause());
         }
-        onThread(() -> links.put(new Way(from, to), link));
+        onThread(() -> links.put(new Route(from, to), link));
         Channel server = listening.channel();
         return ((InetSocketAddress) server.localAddress()).getPort();
     }
@@ -95,8 +95,8 @@ public final class Network implements AutoCloseable {
     private void between(String one, String other, BiConsumer<Link, Boolean> change) {
         onThread(() -> {
             links.forEach((way, link) -> {
-                boolean forward = way.equals(new Way(one, other));
-                if (forward || way.equals(new Way(other, one))) {
+                boolean forward = way.equals(new Route(one, other));
+                if (forward || way.equals(new Route(other, one))) {
                     change.accept(link, forward);
                 }
             });

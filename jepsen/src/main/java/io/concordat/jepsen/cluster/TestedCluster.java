@@ -82,7 +82,7 @@ public final class TestedCluster implements AutoCloseable {
             LinkConditions distance) {}
 
     /** Writes the directory. No node runs yet. */
-    public static TestedCluster make(Path directory, Layout layout, NodeProcesses.Launching launching)
+    public static TestedCluster make(Path directory, Layout layout, NodeProcesses.LaunchCustomizer launching)
             throws IOException {
         ClusterFile facts = new ClusterInit(
                         directory,

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** What faults need beside the cluster, prepared before it starts. */
 public final class FaultTools implements AutoCloseable {
     private final @Nullable Interposer interposer;
-    private final @Nullable OwnDisks disks;
+    private final @Nullable PowerCutDisks disks;
     private final @Nullable Namespaces namespaces;
     private final Map<Integer, String> byzantine = new TreeMap<>();
 
     /** One tool. */
-    public enum Equipment {
+    public enum Tool {
         /** Every node preloads the library that changes clocks and fails file operations. */
         INTERPOSER,
         /** Every node's data is on a file system of its own. */
@@ -33,17 +33,17 @@ public final class FaultTools implements AutoCloseable {
         Optional<String> missing(Machine machine) {
             return switch (this) {
                 case INTERPOSER -> Interposer.missing(machine);
-                case OWN_DISKS -> OwnDisks.missing(machine);
+                case OWN_DISKS -> PowerCutDisks.missing(machine);
                 case NAMESPACES -> Namespaces.missing(machine);
             };
         }
     }
 
     /** @param port the first of the run's own */
-    public FaultTools(Path directory, Set<Equipment> needed, int nodes, int port) throws IOException {
-        interposer = needed.contains(Equipment.INTERPOSER) ? Interposer.make(directory.resolve("interposer")) : null;
-        disks = needed.contains(Equipment.OWN_DISKS) ? new OwnDisks() : null;
-        namespaces = needed.contains(Equipment.NAMESPACES) ? Namespaces.make(nodes, port) : null;
+    public FaultTools(Path directory, Set<Tool> needed, int nodes, int port) throws IOException {
+        interposer = needed.contains(Tool.INTERPOSER) ? Interposer.make(directory.resolve("interposer")) : null;
+        disks = needed.contains(Tool.OWN_DISKS) ? new PowerCutDisks() : null;
+        namespaces = needed.contains(Tool.NAMESPACES) ? Namespaces.make(nodes, port) : null;
     }
 
     /** The addresses of the nodes. */
@@ -89,7 +89,7 @@ public final class FaultTools implements AutoCloseable {
         return Objects.requireNonNull(interposer, "no nemesis needs the interposer");
     }
 
-    OwnDisks disks() {
+    PowerCutDisks disks() {
         return Objects.requireNonNull(disks, "no nemesis needs disks");
     }
 

@@ -2,7 +2,7 @@ package io.concordat.jepsen.nemesis;
 
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.TestedCluster;
-import io.concordat.jepsen.nemesis.FaultTools.Equipment;
+import io.concordat.jepsen.nemesis.FaultTools.Tool;
 import io.concordat.jepsen.nemesis.Nemesis.Fault;
 import io.concordat.jepsen.nemesis.Nemesis.Injection;
 import java.io.IOException;
@@ -15,18 +15,18 @@ import java.util.Optional;
 final class LinkFaults {
     private LinkFaults() {}
 
-    private interface Beginning {
+    private interface LinkInjection {
         /** Returns what was struck, as text; empty when the target is not free. */
         Optional<String> begin(NemesisContext context, String target) throws IOException, InterruptedException;
     }
 
     /** Only one fault holds the links at a time, so that its effect can be distinguished from that of others. */
-    private static Nemesis links(String name, String description, Beginning beginning) {
+    private static Nemesis links(String name, String description, LinkInjection injection) {
         return Nemesis.of(name, description, (context, target) -> {
             if (context.nodes().size() < 2 || !context.takeLinks()) {
                 return Optional.empty();
             }
-            Optional<String> struck = beginning.begin(context, target);
+            Optional<String> struck = injection.begin(context, target);
             if (struck.isEmpty()) {
                 context.releaseLinks();
             }
@@ -36,7 +36,7 @@ final class LinkFaults {
 
     /** Links that are slow, lossy or corrupt what passes. */
     static Nemesis impaired(String name, String description, LinkConditions conditions) {
-        Beginning beginning = (context, target) -> {
+        LinkInjection injection = (context, target) -> {
             List<Integer> struck = chosen(context, target);
             for (int from : struck) {
                 for (int to : context.nodes()) {
@@ -46,7 +46,7 @@ final class LinkFaults {
             }
             return Optional.of("links of " + NemesisContext.names(struck));
         };
-        return links(name, description, beginning).withTargets("leader", "one", "all");
+        return links(name, description, injection).withTargets("leader", "one", "all");
     }
 
     private static List<Integer> chosen(NemesisContext context, String target) throws InterruptedException {
@@ -92,7 +92,7 @@ final class LinkFaults {
                         "packets",
                         "drops the packets of nodes, each in a network namespace of its own",
                         (context, from, to) -> context.tools().namespaces().cut(from, to))
-                .with(Equipment.NAMESPACES);
+                .with(Tool.NAMESPACES);
     }
 
     private static Nemesis partition(String name, String description, Cut cut) {

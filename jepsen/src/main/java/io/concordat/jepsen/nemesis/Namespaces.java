@@ -22,10 +22,10 @@ final class Namespaces implements Addresses, AutoCloseable {
     private final String bridge;
     private final int part;
     private final int nodes;
-    private final List<Hole> holes = new ArrayList<>();
+    private final List<BlackholeRoute> holes = new ArrayList<>();
 
     /** A route on which a namespace drops all packets. */
-    private record Hole(String namespace, String address) {}
+    private record BlackholeRoute(String namespace, String address) {}
 
     private Namespaces(int nodes, int port) {
         this.nodes = nodes;
@@ -126,7 +126,7 @@ final class Namespaces implements Addresses, AutoCloseable {
     }
 
     private void drop(int node, String address) throws IOException {
-        Hole hole = new Hole(name(node), address);
+        BlackholeRoute hole = new BlackholeRoute(name(node), address);
         if (!holes.contains(hole)) {
             ip("-n", hole.namespace(), "route", "add", "blackhole", hole.address());
             holes.add(hole);
@@ -135,7 +135,7 @@ final class Namespaces implements Addresses, AutoCloseable {
 
     /** No packets are dropped any more. */
     void restore() throws IOException {
-        for (Hole hole : holes) {
+        for (BlackholeRoute hole : holes) {
             ip("-n", hole.namespace(), "route", "del", "blackhole", hole.address());
         }
         holes.clear();

@@ -1,6 +1,6 @@
 package io.concordat.jepsen.nemesis;
 
-import io.concordat.jepsen.nemesis.FaultTools.Equipment;
+import io.concordat.jepsen.nemesis.FaultTools.Tool;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public record Nemesis(
         String description,
         List<String> targets,
         List<String> protocols,
-        List<Equipment> needs,
+        List<Tool> needs,
         Injection injection) {
     /** For both protocols, without targets and tools. */
     static Nemesis of(String name, String description, Injection injection) {
@@ -34,7 +34,7 @@ public record Nemesis(
         return new Nemesis(name, description, targets, List.of(protocol), needs, injection);
     }
 
-    Nemesis with(Equipment tool) {
+    Nemesis with(Tool tool) {
         return new Nemesis(name, description, targets, protocols, List.of(tool), injection);
     }
 

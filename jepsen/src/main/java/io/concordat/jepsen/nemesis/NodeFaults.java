@@ -2,7 +2,7 @@ package io.concordat.jepsen.nemesis;
 
 import io.concordat.config.Settings;
 import io.concordat.files.NodeFile;
-import io.concordat.jepsen.nemesis.FaultTools.Equipment;
+import io.concordat.jepsen.nemesis.FaultTools.Tool;
 import io.concordat.jepsen.nemesis.Nemesis.Fault;
 import io.concordat.jepsen.nemesis.Nemesis.Healing;
 import io.concordat.jepsen.nemesis.Nemesis.Injection;
@@ -39,16 +39,17 @@ final class NodeFaults {
     private NodeFaults() {}
 
     /** Strikes nodes that no other fault holds, and returns how to heal them. */
-    private interface Strike {
+    private interface NodeInjection {
         Healing at(NemesisContext context, List<Integer> nodes) throws IOException, InterruptedException;
     }
 
-    private static Nemesis nodes(String name, String description, Strike strike) {
+    private static Nemesis nodes(String name, String description, NodeInjection strike) {
         return Nemesis.of(name, description, (context, target) -> inject(context, target, () -> 0, strike))
                 .withTargets(ALL);
     }
 
-    private static Optional<Fault> inject(NemesisContext context, String target, IntSupplier signs, Strike strike)
+    private static Optional<Fault> inject(
+            NemesisContext context, String target, IntSupplier signs, NodeInjection strike)
             throws IOException, InterruptedException {
         List<Integer> nodes = context.take(target);
         if (nodes.isEmpty()) {
@@ -93,7 +94,7 @@ final class NodeFaults {
     }
 
     static Nemesis restart() {
-        Strike loop = (context, nodes) -> {
+        NodeInjection loop = (context, nodes) -> {
             // On a slow machine fewer, or no other fault would get its turn.
             long until = System.nanoTime() + LONGEST_RESTARTS_NANOS;
             for (int restart = 1; restart < RESTARTS && System.nanoTime() - until < 0; restart++) {
@@ -108,7 +109,7 @@ final class NodeFaults {
     }
 
     static Nemesis powerCut() {
-        Strike cut = (context, nodes) -> {
+        NodeInjection cut = (context, nodes) -> {
             List<Path> disks =
                     nodes.stream().map(node -> dataDirectory(context, node)).toList();
             context.tools().disks().cut(disks);
@@ -120,7 +121,7 @@ final class NodeFaults {
         };
         return nodes("power-cut", "kills node processes together with everything their disks had not synced", cut)
                 .withTargets("all", "leader", "minority", "majority", "one")
-                .with(Equipment.OWN_DISKS);
+                .with(Tool.OWN_DISKS);
     }
 
     /** Stops and continues a process ten times a second. */
@@ -147,7 +148,7 @@ final class NodeFaults {
     }
 
     static Nemesis memory() {
-        Strike restart = (context, nodes) -> {
+        NodeInjection restart = (context, nodes) -> {
             List<NodeFile> usual = new ArrayList<>();
             for (int node : nodes) {
                 NodeFile file = NodeFile.read(context.processes().home(node));
@@ -204,8 +205,8 @@ final class NodeFaults {
     }
 
     /** Only one node's disk is damaged at a time, because every promise must survive on the others. */
-    private static Nemesis damage(String name, String description, Strike damage) {
-        Strike whenDown = (context, nodes) -> {
+    private static Nemesis damage(String name, String description, NodeInjection damage) {
+        NodeInjection whenDown = (context, nodes) -> {
             for (int node : nodes) {
                 context.damages(node);
             }
@@ -264,7 +265,7 @@ final class NodeFaults {
             });
         };
         return Nemesis.of(name, description, injection)
-                .with(Equipment.INTERPOSER)
+                .with(Tool.INTERPOSER)
                 .withTargets(kind.fatal() ? NO_MAJORITY : ALL);
     }
 }

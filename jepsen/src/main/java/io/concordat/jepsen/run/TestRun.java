@@ -16,7 +16,7 @@ import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.nemesis.FaultScheduler;
 import io.concordat.jepsen.nemesis.FaultTools;
-import io.concordat.jepsen.nemesis.FaultTools.Equipment;
+import io.concordat.jepsen.nemesis.FaultTools.Tool;
 import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import io.concordat.jepsen.nemesis.NemesisContext;
 import io.concordat.jepsen.run.FaultImpact.FaultSpan;
@@ -91,7 +91,7 @@ public final class TestRun {
     public RunResult run() throws IOException, InterruptedException {
         long began = System.nanoTime();
         Files.createDirectories(plan.directory());
-        Set<Equipment> needed = plan.nemeses().stream()
+        Set<Tool> needed = plan.nemeses().stream()
                 .flatMap(chosen -> chosen.nemesis().needs().stream())
                 .collect(Collectors.toSet());
         RunLog log;

@@ -75,7 +75,7 @@ public final class LockWorkload implements ClusterWorkload {
      *
      * @param value of the calls: the owner, or the number of permits
      */
-    private record Wanted(String f, Object value, LockRequest request) {}
+    private record LockCall(String f, Object value, LockRequest request) {}
 
     public LockWorkload(Kind kind) {
         this.kind = kind;
@@ -138,7 +138,7 @@ public final class LockWorkload implements ClusterWorkload {
         public void act(OperationRecorder recorder, Random random) throws InterruptedException {
             recorder.pausePoint();
             int lock = random.nextInt(LOCKS);
-            Wanted wanted = wanted(recorder.process(), lock, random.nextBoolean(), 1 + random.nextInt(PERMITS));
+            LockCall wanted = wanted(recorder.process(), lock, random.nextBoolean(), 1 + random.nextInt(PERMITS));
             hold(recorder, lock, wanted, ACQUIRE_TIMEOUT, (long) (random.nextDouble() * LONGEST_WORK_NANOS));
         }
 
@@ -147,7 +147,7 @@ public final class LockWorkload implements ClusterWorkload {
             boolean all = true;
             for (int lock = 0; lock < LOCKS; lock++) {
                 // A client that crashed holds its lease until it expires, and its session for longer than that.
-                Wanted wanted = wanted(recorder.process(), lock, false, PERMITS);
+                LockCall wanted = wanted(recorder.process(), lock, false, PERMITS);
                 all &= hold(recorder, lock, wanted, CallWorkload.SESSION_TIMEOUT, 0);
             }
             return all;
@@ -158,20 +158,20 @@ public final class LockWorkload implements ClusterWorkload {
             locks.close();
         }
 
-        private Wanted wanted(long owner, int lock, boolean shared, int permits) {
+        private LockCall wanted(long owner, int lock, boolean shared, int permits) {
             return switch (kind) {
-                case EXCLUSIVE -> new Wanted("acquire", owner, LockRequest.exclusive(name(lock)));
+                case EXCLUSIVE -> new LockCall("acquire", owner, LockRequest.exclusive(name(lock)));
                 case SHARED ->
                     shared
-                            ? new Wanted("acquire-shared", owner, LockRequest.shared(name(lock)))
-                            : new Wanted("acquire", owner, LockRequest.exclusive(name(lock)));
+                            ? new LockCall("acquire-shared", owner, LockRequest.shared(name(lock)))
+                            : new LockCall("acquire", owner, LockRequest.exclusive(name(lock)));
                 case PERMITS ->
-                    new Wanted("acquire", (long) permits, LockRequest.permits(name(lock), permits, PERMITS));
+                    new LockCall("acquire", (long) permits, LockRequest.permits(name(lock), permits, PERMITS));
             };
         }
 
         /** Whether the lock was held. */
-        private boolean hold(OperationRecorder recorder, int lock, Wanted wanted, Duration timeout, long workNanos)
+        private boolean hold(OperationRecorder recorder, int lock, LockCall wanted, Duration timeout, long workNanos)
                 throws InterruptedException {
             long owner = recorder.process();
             long called = recorder.now();

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Tries every order, without a single idea; for a dozen operations, to judge the other engines by. */
-public final class BruteForce implements Engine {
+public final class BruteForce implements SearchAlgorithm {
     @Override
     public String name() {
         return "brute";

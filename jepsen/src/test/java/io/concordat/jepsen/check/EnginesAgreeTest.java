@@ -2,7 +2,7 @@ package io.concordat.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.jepsen.check.Engine.Decider;
+import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
@@ -24,7 +24,7 @@ class EnginesAgreeTest {
     private static final int HISTORIES = Integer.getInteger("concordat.fuzz", 34_000);
     private static final long SEED = Long.getLong("concordat.fuzz.seed", 1);
     private static final int MAX_OPERATIONS = 8;
-    private static final List<Engine> ENGINES = List.of(new FrontierSearch(), new TreeSearch());
+    private static final List<SearchAlgorithm> ENGINES = List.of(new FrontierSearch(), new TreeSearch());
     private static final List<Decider> DECIDERS = Checker.standard().deciders();
 
     private int valid;
@@ -71,7 +71,7 @@ class EnginesAgreeTest {
             Verdict expected = new BruteForce().decide(problem, budget);
             allValid &= expected instanceof Verdict.Valid;
             String at = name + " seed " + seed;
-            for (Engine engine : ENGINES) {
+            for (SearchAlgorithm engine : ENGINES) {
                 agree(at, problem, expected, engine.decide(problem, budget));
             }
             for (Decider decider : DECIDERS) {

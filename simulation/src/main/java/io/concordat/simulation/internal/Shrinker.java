@@ -107,7 +107,7 @@ public final class Shrinker {
     }
 
     private String story() {
-        Story story = new Story(violation(result).atNanos());
+        TraceSummary story = new TraceSummary(violation(result).atNanos());
         SimulationResult again = restricted(time, faults, messages).trace(story).run(failed.seed());
         if (again.passed() || violation(again).atNanos() != story.until) {
             return "seed " + failed.seed() + " does not fail in the same way twice. Look for clocks, random numbers"
@@ -130,7 +130,7 @@ public final class Shrinker {
     }
 
     /** The end of a run, without heartbeats. A line that repeats itself appears once, with its last time. */
-    private static final class Story implements Trace {
+    private static final class TraceSummary implements Trace {
         private static final Set<String> SHOWN =
                 Set.of("send", "role", "start", "crash", "powercut", "fault", "refused", "attack");
         private static final int MAX_LINES = 20;
@@ -140,7 +140,7 @@ public final class Shrinker {
         private final Map<String, String> attacks = new LinkedHashMap<>();
         private final long until;
 
-        Story(long until) {
+        TraceSummary(long until) {
             this.until = until;
         }
 

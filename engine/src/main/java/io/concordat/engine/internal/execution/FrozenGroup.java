@@ -37,7 +37,7 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
             return new Content(view.root(), view.bytes());
         }
         MessageDigest sha = Hash.newDigest();
-        Counting count = new Counting();
+        CountingStream count = new CountingStream();
         try (OutputStream out = new DigestOutputStream(count, sha)) {
             structure.writeTo(out);
         } catch (IOException e) {
@@ -57,7 +57,7 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
         return own == null ? keyed : Hash.of(DOMAIN, keyed.bytes(), own.bytes());
     }
 
-    private static final class Counting extends OutputStream {
+    private static final class CountingStream extends OutputStream {
         private long bytes;
 
         @Override

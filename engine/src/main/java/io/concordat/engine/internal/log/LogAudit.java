@@ -12,7 +12,7 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.LogContents.ChainWalk;
-import io.concordat.engine.internal.log.LogOpening.RecoveryDecision;
+import io.concordat.engine.internal.log.LogOpener.RecoveryDecision;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
 import io.concordat.engine.internal.log.RecordLog.LogSetup;
 import io.concordat.engine.internal.log.Watermark.Owner;
@@ -21,7 +21,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProofRules;
-import io.concordat.protocol.ProofRules.Examination;
+import io.concordat.protocol.ProofRules.Audit;
 import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -66,7 +66,7 @@ public final class LogAudit {
         long epoch = start == null ? genesis.epoch() : start.genesisEpoch();
         GroupContext context = new GroupContext(cluster, group, epoch);
         LogSetup setup = new LogSetup(disk, context, genesis, node, terms.limits());
-        boots = Math.max(boots, LogOpening.storedHardState(setup).bootCounter());
+        boots = Math.max(boots, LogOpener.storedHardState(setup).bootCounter());
         ProofAudit proofs = proofs(setup, genesis, start, terms);
         LogContents contents = LogContents.walk(
                 setup,
@@ -94,7 +94,7 @@ public final class LogAudit {
         }
         ProofContext proofContext = new ProofContext(setup.context(), members, terms.verifier(), terms.limits());
         LogTail boundary = start == null ? LogTail.EMPTY : start.boundary();
-        Examination examination = terms.proofs().examine(proofContext, setup.self(), boundary);
+        Audit examination = terms.proofs().examine(proofContext, setup.self(), boundary);
         ProofAudit audit = new ProofAudit(setup.disk().store(), setup.context().group(), examination);
         audit.ownRecords();
         if (start != null) {
@@ -150,11 +150,11 @@ public final class LogAudit {
 
         private final KeyValueStore store;
         private final int group;
-        private final Examination examination;
+        private final Audit examination;
         private final List<LogEntry> chunk = new ArrayList<>();
         private long bytes;
 
-        ProofAudit(KeyValueStore store, int group, Examination examination) {
+        ProofAudit(KeyValueStore store, int group, Audit examination) {
             this.store = store;
             this.group = group;
             this.examination = examination;

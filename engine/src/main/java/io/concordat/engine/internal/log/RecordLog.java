@@ -63,7 +63,7 @@ public final class RecordLog {
      *     another replica; STORAGE_FAILED naming the damaged record
      */
     public static OpenedLog open(LogSetup setup) throws StorageException {
-        return new LogOpening(setup).open();
+        return new LogOpener(setup).open();
     }
 
     /**
@@ -73,7 +73,7 @@ public final class RecordLog {
      * @throws StorageException STORAGE_FAILED when the group has ever been opened on this disk
      */
     public static void format(Disk disk, GroupContext context, Membership genesis, int self) throws StorageException {
-        new LogOpening(new LogSetup(disk, context, genesis, self, Limits.DEFAULTS)).format();
+        new LogOpener(new LogSetup(disk, context, genesis, self, Limits.DEFAULTS)).format();
     }
 
     /**

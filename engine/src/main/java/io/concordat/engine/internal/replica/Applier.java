@@ -19,7 +19,7 @@ import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.snapshot.SnapshotWriter;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.Writing;
+import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -498,7 +498,7 @@ final class Applier {
             Membership known = machine.membership();
             writer.take(
                     machine.freeze(),
-                    new Writing.Metadata(last.term(), last.hash(), known == null ? genesis : known, schedule.pace()));
+                    new WriteJob.Metadata(last.term(), last.hash(), known == null ? genesis : known, schedule.pace()));
         }
 
         void restored(Manifest from) {

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * their order. Confined to the loop.
  */
 final class FairQueue {
-    private final Turns<KeyLine> keys = new Turns<>(KeyLine::new);
+    private final DeficitRoundRobin<KeyFlow> keys = new DeficitRoundRobin<>(KeyFlow::new);
     private int size;
     private long bytes;
     private long earliestDeadline = Arrival.NEVER;
 
-    private static final class KeyLine extends Turns.Line {
-        private final Turns<SessionLine> sessions = new Turns<>(SessionLine::new);
+    private static final class KeyFlow extends DeficitRoundRobin.Flow {
+        private final DeficitRoundRobin<SessionFlow> sessions = new DeficitRoundRobin<>(SessionFlow::new);
         private int size;
 
         @Override
@@ -36,7 +36,7 @@ final class FairQueue {
         }
     }
 
-    private static final class SessionLine extends Turns.Line {
+    private static final class SessionFlow extends DeficitRoundRobin.Flow {
         private final Deque<Entry> entries = new ArrayDeque<>();
 
         @Override
@@ -47,8 +47,8 @@ final class FairQueue {
 
     void add(Entry entry) {
         Bundle bundle = entry.bundle();
-        KeyLine key = keys.line(bundle.clientKey());
-        SessionLine session = key.sessions.line(bundle.session());
+        KeyFlow key = keys.flow(bundle.clientKey());
+        SessionFlow session = key.sessions.flow(bundle.session());
         session.entries.addLast(entry);
         key.size++;
         size++;
@@ -65,15 +65,15 @@ final class FairQueue {
     /** The next bundle; null when none waits. */
     @Nullable
     Entry peek() {
-        KeyLine key = keys.next();
-        SessionLine session = key == null ? null : key.sessions.next();
+        KeyFlow key = keys.next();
+        SessionFlow session = key == null ? null : key.sessions.next();
         return session == null ? null : session.entries.peekFirst();
     }
 
     /** Removes the bundle that {@link #peek} returns. */
     Entry take() {
-        KeyLine key = Objects.requireNonNull(keys.next(), "the queue is empty");
-        SessionLine session = Objects.requireNonNull(key.sessions.next(), "a key without a session");
+        KeyFlow key = Objects.requireNonNull(keys.next(), "the queue is empty");
+        SessionFlow session = Objects.requireNonNull(key.sessions.next(), "a key without a session");
         Entry entry = session.entries.removeFirst();
         key.size--;
         size--;
@@ -81,7 +81,7 @@ final class FairQueue {
         session.credit -= entry.size();
         key.credit -= entry.size();
         if (size == 0) {
-            // No turn is owed to anyone, and lines of the past must not accumulate.
+            // No turn is owed to anyone, and flows of the past must not accumulate.
             clearLines();
         }
         return entry;
@@ -96,8 +96,8 @@ final class FairQueue {
         }
         List<Entry> expired = new ArrayList<>();
         earliestDeadline = Arrival.NEVER;
-        for (KeyLine key : keys.lines()) {
-            for (SessionLine session : key.sessions.lines()) {
+        for (KeyFlow key : keys.flows()) {
+            for (SessionFlow session : key.sessions.flows()) {
                 int before = expired.size();
                 expire(session, now, expired);
                 key.size -= expired.size() - before;
@@ -110,7 +110,7 @@ final class FairQueue {
         return expired;
     }
 
-    private void expire(SessionLine session, long now, List<Entry> expired) {
+    private void expire(SessionFlow session, long now, List<Entry> expired) {
         boolean gap = false;
         for (Iterator<Entry> all = session.entries.iterator(); all.hasNext(); ) {
             Entry entry = all.next();
@@ -128,7 +128,7 @@ final class FairQueue {
     /** Removes everything. */
     List<Entry> drain() {
         List<Entry> rest = new ArrayList<>(size);
-        keys.lines().forEach(key -> key.sessions.lines().forEach(session -> rest.addAll(session.entries)));
+        keys.flows().forEach(key -> key.sessions.flows().forEach(session -> rest.addAll(session.entries)));
         clearLines();
         size = 0;
         bytes = 0;
@@ -141,20 +141,20 @@ final class FairQueue {
     }
 
     /**
-     * Deficit round robin (Shreedhar and Varghese 1995): lines take turns by bytes, not by pieces. As in fq_codel (RFC
-     * 8290) a new line goes first, with one quantum, so that a small request passes large backlogs.
+     * Deficit round robin (Shreedhar and Varghese 1995): flows take turns by bytes, not by pieces. As in fq_codel (RFC
+     * 8290) a new flow goes first, with one quantum, so that a small request passes large backlogs.
      */
-    static final class Turns<L extends Turns.Line> {
-        /** What a line may take before others have their turn. */
+    static final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
+        /** What a flow may take before others have their turn. */
         private static final int QUANTUM = 32 << 10;
 
         private final Supplier<L> create;
-        private final Map<Bytes, L> lines = new LinkedHashMap<>();
+        private final Map<Bytes, L> flows = new LinkedHashMap<>();
         private final Deque<L> fresh = new ArrayDeque<>();
         private final Deque<L> waiting = new ArrayDeque<>();
 
         /** What may have a turn. What is taken from it is subtracted from its {@code credit}. */
-        abstract static class Line {
+        abstract static class Flow {
             Bytes id = Bytes.EMPTY;
             boolean listed;
             long credit;
@@ -162,73 +162,73 @@ final class FairQueue {
             abstract boolean isEmpty();
         }
 
-        Turns(Supplier<L> create) {
+        DeficitRoundRobin(Supplier<L> create) {
             this.create = create;
         }
 
         /** All that wait or have waited lately. */
-        Collection<L> lines() {
-            return lines.values();
+        Collection<L> flows() {
+            return flows.values();
         }
 
-        /** The line of a client key or session. */
-        L line(Bytes id) {
-            L known = lines.get(id);
+        /** The flow of a client key or session. */
+        L flow(Bytes id) {
+            L known = flows.get(id);
             if (known != null) {
                 return known;
             }
-            L line = create.get();
-            line.id = id.compact();
-            lines.put(line.id, line);
-            return line;
+            L flow = create.get();
+            flow.id = id.compact();
+            flows.put(flow.id, flow);
+            return flow;
         }
 
-        /** {@code line} has something to take. */
-        void waits(L line) {
-            if (!line.listed) {
-                line.listed = true;
-                line.credit = QUANTUM;
-                fresh.addLast(line);
+        /** {@code flow} has something to take. */
+        void waits(L flow) {
+            if (!flow.listed) {
+                flow.listed = true;
+                flow.credit = QUANTUM;
+                fresh.addLast(flow);
             }
         }
 
-        /** The line whose turn it is; null when none waits. */
+        /** The flow whose turn it is; null when none waits. */
         @Nullable
         L next() {
             while (true) {
                 Deque<L> first = fresh.isEmpty() ? waiting : fresh;
-                L line = first.peekFirst();
-                if (line == null) {
+                L flow = first.peekFirst();
+                if (flow == null) {
                     return null;
                 }
-                if (line.isEmpty()) {
+                if (flow.isEmpty()) {
                     first.removeFirst();
-                    leave(line, first == fresh);
-                } else if (line.credit <= 0) {
+                    leave(flow, first == fresh);
+                } else if (flow.credit <= 0) {
                     first.removeFirst();
-                    line.credit += QUANTUM;
-                    waiting.addLast(line);
+                    flow.credit += QUANTUM;
+                    waiting.addLast(flow);
                 } else {
-                    return line;
+                    return flow;
                 }
             }
         }
 
         /**
-         * A new line that is empty stays for one round, so that it does not count as new again before others had a
+         * A new flow that is empty stays for one round, so that it does not count as new again before others had a
          * turn.
          */
-        private void leave(L line, boolean fromFresh) {
+        private void leave(L flow, boolean fromFresh) {
             if (fromFresh && !waiting.isEmpty()) {
-                waiting.addLast(line);
+                waiting.addLast(flow);
             } else {
-                line.listed = false;
-                lines.remove(line.id);
+                flow.listed = false;
+                flows.remove(flow.id);
             }
         }
 
         void clear() {
-            lines.clear();
+            flows.clear();
             fresh.clear();
             waiting.clear();
         }

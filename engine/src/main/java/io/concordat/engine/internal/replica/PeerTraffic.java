@@ -12,7 +12,7 @@ import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
-import io.concordat.protocol.ProtocolFactory.Attestation;
+import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.MpscQueue;
 import io.concordat.transport.Frame;
@@ -44,7 +44,7 @@ public final class PeerTraffic {
 
     private final ReplicaContext context;
     private final EnrolledKeys keys;
-    private final Taker taker;
+    private final MessageSink taker;
     private final Executor pool;
 
     private final Envelope.Opener gate;
@@ -61,17 +61,17 @@ public final class PeerTraffic {
     private volatile boolean stopped;
 
     /** Takes verified messages; {@code taken} must run when the loop has the message. */
-    interface Taker {
+    interface MessageSink {
         void take(int sender, Message message, Runnable taken);
     }
 
-    PeerTraffic(ReplicaContext context, EnrolledKeys keys, Relevance relevance, Taker taker) {
+    PeerTraffic(ReplicaContext context, EnrolledKeys keys, Relevance relevance, MessageSink taker) {
         this.context = context;
         this.keys = keys;
         this.taker = taker;
         this.pool = context.pool();
         HostSetup setup = context.setup();
-        Attestation attestation = new Attestation(
+        SignatureContext signatureContext = new SignatureContext(
                 context.groupContext(),
                 keys.cachingVerifier(),
                 keys::memberKey,
@@ -82,7 +82,7 @@ public final class PeerTraffic {
         this.gate = new Envelope.Opener(
                 setup.signing(),
                 keys.verifier(),
-                new SnapshotCodec(setup.protocol().codec(attestation)),
+                new SnapshotCodec(setup.protocol().codec(signatureContext)),
                 setup.limits(),
                 relevance);
         this.laneBytes =

@@ -69,17 +69,17 @@ public final class SnapshotWriter {
     }
 
     /** Begins to write {@code frozen}, the state after the entry of {@code metadata}. By one thread at a time. */
-    public void take(FrozenGroup frozen, Writing.Metadata metadata) {
+    public void take(FrozenGroup frozen, WriteJob.Metadata metadata) {
         if (ready(true)) {
             busy = true;
             replaced = false;
             long began = clock.monotonicNanos();
-            Writing writing = new Writing(store.draft(), frozen, metadata);
+            WriteJob writing = new WriteJob(store.draft(), frozen, metadata);
             pool.execute(() -> step(writing, frozen.index(), began));
         }
     }
 
-    private void step(Writing writing, long index, long began) {
+    private void step(WriteJob writing, long index, long began) {
         try {
             long before = writing.written();
             Manifest manifest = stopped || replaced ? null : writing.step();
@@ -110,7 +110,7 @@ public final class SnapshotWriter {
         }
     }
 
-    private void refuse(Writing writing, long began, String reason) {
+    private void refuse(WriteJob writing, long began, String reason) {
         writing.discard();
         rest(began);
         events.accept(new Event.SnapshotRefused(reason));
@@ -206,7 +206,7 @@ public final class SnapshotWriter {
      * Writes a frozen state in steps of about a chunk, so that there can be pauses between them. Blocks on the disk;
      * one thread at a time, not necessarily the same.
      */
-    public static final class Writing {
+    public static final class WriteJob {
         /** How much of keyed state a section holds on average, so that most fit one chunk. */
         private static final int SECTION_BYTES = Chunk.MAX / 2;
 
@@ -223,7 +223,7 @@ public final class SnapshotWriter {
         /** The last entry that a state contains; {@code pace}: what was executed since the last due snapshot. */
         public record Metadata(long term, Hash hash, Membership membership, Pace pace) {}
 
-        Writing(SnapshotStore.Draft draft, FrozenGroup frozen, Metadata metadata) {
+        WriteJob(SnapshotStore.Draft draft, FrozenGroup frozen, Metadata metadata) {
             this.draft = draft;
             this.frozen = frozen;
             this.metadata = metadata;

@@ -14,7 +14,7 @@ import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.Writing;
+import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.Event;
 import io.concordat.runtime.HostRuntime.Clock;
@@ -242,7 +242,7 @@ class SnapshotStoreTest {
         List<Event> reported = new ArrayList<>();
         SnapshotWriter taking =
                 new SnapshotWriter(SnapshotStore.open(disk), Runnable::run, loop, loop, Settings.NONE, reported::add);
-        Writing.Metadata metadata = new Writing.Metadata(1, Hash.ZERO, States.MEMBERS, Pace.NONE);
+        WriteJob.Metadata metadata = new WriteJob.Metadata(1, Hash.ZERO, States.MEMBERS, Pace.NONE);
 
         disk.room(3 << 20);
         taking.take(new FrozenGroup(10, 0, state.freeze(), null), metadata);
@@ -266,7 +266,7 @@ class SnapshotStoreTest {
     @Test
     void F22_whatAnInterruptedSnapshotLeftIsRemovedAtTheNextStart() throws Exception {
         Manifest whole = States.write(SnapshotStore.open(folder), 10, States.of(20, 200, 50));
-        Writing interrupted = States.writing(SnapshotStore.open(folder), 20, States.of(21, 5_000, 400), null);
+        WriteJob interrupted = States.writing(SnapshotStore.open(folder), 20, States.of(21, 5_000, 400), null);
         interrupted.step();
         interrupted.step();
         assertThat(folder.list()).hasSizeGreaterThan(2);
@@ -313,7 +313,7 @@ class SnapshotStoreTest {
     @Test
     void whatIsBeingWrittenIsNotSweptAway() throws Exception {
         SnapshotStore store = SnapshotStore.open(folder);
-        Writing writing = States.writing(store, 10, States.of(15, 5_000, 400), null);
+        WriteJob writing = States.writing(store, 10, States.of(15, 5_000, 400), null);
         writing.step();
         writing.step();
         store.prune(2, Set.of());

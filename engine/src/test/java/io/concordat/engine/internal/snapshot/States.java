@@ -10,7 +10,7 @@ import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.Writing;
+import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import java.io.IOException;
@@ -50,14 +50,14 @@ final class States {
         return state;
     }
 
-    static Writing writing(SnapshotStore store, long index, MerkleState state, @Nullable Frozen own) {
+    static WriteJob writing(SnapshotStore store, long index, MerkleState state, @Nullable Frozen own) {
         FrozenGroup frozen = new FrozenGroup(index, 0, state.freeze(), own);
         Hash hash = Hash.of(Bytes.utf8("entry " + index));
-        return new Writing(store.draft(), frozen, new Writing.Metadata(3, hash, MEMBERS, new Pace(0, 0)));
+        return new WriteJob(store.draft(), frozen, new WriteJob.Metadata(3, hash, MEMBERS, new Pace(0, 0)));
     }
 
     static Manifest write(SnapshotStore store, long index, MerkleState state, @Nullable Frozen own) throws IOException {
-        Writing writing = writing(store, index, state, own);
+        WriteJob writing = writing(store, index, state, own);
         Manifest done = writing.step();
         while (done == null) {
             done = writing.step();

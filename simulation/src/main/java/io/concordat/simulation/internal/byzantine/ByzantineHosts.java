@@ -11,7 +11,7 @@ import io.concordat.simulation.ByzantineBehaviour;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.ByzantineBehaviour.Scope;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
-import io.concordat.simulation.internal.byzantine.ChangedTransport.Changes;
+import io.concordat.simulation.internal.byzantine.TamperingTransport.Changes;
 import io.concordat.transport.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +39,7 @@ public final class ByzantineHosts {
         Transport transport = setup.transport();
         for (ByzantineKind kind : chosen) {
             Changes changes = kind.newBehaviour().changes(setup, context, () -> listener.accept(kind));
-            transport = changes == null ? transport : new ChangedTransport(transport, changes);
+            transport = changes == null ? transport : new TamperingTransport(transport, changes);
         }
         ProtocolFactory protocol = new ProtocolFactory.Forwarding(setup.protocol()) {
             @Override
@@ -97,7 +97,7 @@ public final class ByzantineHosts {
 
         @Override
         public SortedSet<String> fields() {
-            return kinds.contains(ByzantineKind.ANY_FIELD) ? AnyField.fields() : Collections.emptySortedSet();
+            return kinds.contains(ByzantineKind.ANY_FIELD) ? AnyFieldAdversary.fields() : Collections.emptySortedSet();
         }
 
         @Override

@@ -72,7 +72,7 @@ public enum ByzantineKind {
     FALSE_EVENTS("B26", Reaction.OVERCOME, FalseEvents::new),
     USELESS_PROOFS("B27", Reaction.REFUSED, UselessProofs::new),
     /** The general adversary: any field of any message, without a plan. */
-    ANY_FIELD("B28", Reaction.REFUSED, AnyField::new);
+    ANY_FIELD("B28", Reaction.REFUSED, AnyFieldAdversary::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

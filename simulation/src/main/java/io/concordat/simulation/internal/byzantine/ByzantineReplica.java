@@ -10,7 +10,7 @@ import io.concordat.protocol.Message;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.internal.byzantine.ChangedTransport.Changes;
+import io.concordat.simulation.internal.byzantine.TamperingTransport.Changes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -23,7 +23,7 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
-import io.concordat.simulation.internal.byzantine.ChangedTransport.Changes;
+import io.concordat.simulation.internal.byzantine.TamperingTransport.Changes;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerHello.SignedStart;

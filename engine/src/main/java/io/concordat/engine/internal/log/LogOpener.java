@@ -24,13 +24,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The steps from a disk to an open log. */
-final class LogOpening {
+final class LogOpener {
     private final LogSetup setup;
     private final Owner owner;
     private final int group;
     private final WatermarkSlots slots;
 
-    LogOpening(LogSetup setup) throws StorageException {
+    LogOpener(LogSetup setup) throws StorageException {
         this.setup = setup;
         this.owner = setup.owner();
         this.group = owner.group();

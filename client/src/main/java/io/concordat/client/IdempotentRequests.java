@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Requests that may be repeated: queries, status, and administrators' requests, which are idempotent. Confined to the
  * client's loop.
  */
-final class Calls {
+final class IdempotentRequests {
     private final ClusterClient client;
     private final Backoff backoff;
     private final SortedMap<Long, Call> calls = new TreeMap<>();
@@ -46,18 +46,18 @@ final class Calls {
     }
 
     /** Creates the frame of a request with this id. */
-    interface Question {
+    interface FrameFactory {
         Frame frame(long id);
     }
 
-    Calls(ClusterClient client, Backoff backoff) {
+    IdempotentRequests(ClusterClient client, Backoff backoff) {
         this.client = client;
         this.backoff = backoff;
         this.wakeUp = new WakeUp(client.loop, client.clock, this::tick);
     }
 
     /** Sends a request to {@code node}, 0 for the leader. {@code result} fails only with {@link ClientException}. */
-    void ask(int node, long deadline, Question question, CompletableFuture<Answer> result) {
+    void ask(int node, long deadline, FrameFactory question, CompletableFuture<Answer> result) {
         Call call = new Call(node, question.frame(++lastId), deadline, result);
         if (calls.size() >= client.setup.limits().pendingReads()) {
             fail(result, ErrorCode.BUSY, calls.size() + " questions are unanswered");

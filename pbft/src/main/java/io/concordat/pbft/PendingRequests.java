@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * After the request timeout the primary is suspected. Each request has its own timer, so that a primary cannot ignore
  * one client while it serves the others. Clients take turns, so that one cannot delay the timers of another.
  */
-final class Requests {
+final class PendingRequests {
     private static final int FORWARDS_PER_TICK = 32;
 
     private final PbftCore core;
@@ -53,7 +53,7 @@ final class Requests {
         }
     }
 
-    Requests(PbftCore core, Forwarded forwarded) {
+    PendingRequests(PbftCore core, Forwarded forwarded) {
         this.core = core;
         this.forwarded = forwarded;
         this.allowance = new Allowance(Forwarded.MAX_BYTES / 2);
@@ -273,19 +273,19 @@ final class Requests {
      * flight. The time that it has for a proposal depends on how long an agreement takes here, which a primary cannot
      * influence alone. Clients cannot make a primary look slow, because only the time after forwarding counts.
      */
-    static final class PrimaryPace {
+    static final class PrimaryLatencyMonitor {
         private static final long LONGEST_TICK = 50_000_000;
         private static final int SMOOTHING = 8;
 
         private final PbftCore core;
-        private final Requests requests;
+        private final PendingRequests requests;
         private final SortedMap<Long, Long> accepted = new TreeMap<>();
         private long windowFrom;
         private long idle;
         private long last = Long.MIN_VALUE; // a monotonic clock may be negative
         private long executed;
 
-        PrimaryPace(PbftCore core, Requests requests) {
+        PrimaryLatencyMonitor(PbftCore core, PendingRequests requests) {
             this.core = core;
             this.requests = requests;
             core.agreementNanos = core.config.requestNanos() / 32;
@@ -370,7 +370,7 @@ final class Requests {
         void received(int sender, Bundle bundle) {
             Hash digest = bundle.digest();
             Allowance allowance = allowances.computeIfAbsent(sender, s -> new Allowance(MAX_BYTES));
-            // Half of the time for which others do not forward an executed bundle (see Requests.ignored).
+            // Half of the time for which others do not forward an executed bundle (see PendingRequests.ignored).
             boolean settled = executedWithin(digest, core.config.forwardAfterNanos() / 2);
             if (settled
                     || waiting.containsKey(digest)

@@ -3,16 +3,16 @@ package io.concordat.engine.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.replica.FairQueue.Turns;
+import io.concordat.engine.internal.replica.FairQueue.DeficitRoundRobin;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
-    private final Turns<Tank> turns = new Turns<>(Tank::new);
+class DeficitRoundRobinTest {
+    private final DeficitRoundRobin<Tank> turns = new DeficitRoundRobin<>(Tank::new);
     private final Map<String, Long> served = new TreeMap<>();
 
-    private static final class Tank extends Turns.Line {
+    private static final class Tank extends DeficitRoundRobin.Flow {
         private String name = "";
         private long bytes;
 
@@ -23,7 +23,7 @@ class TurnsTest {
     }
 
     private void waits(String name, long bytes) {
-        Tank tank = turns.line(Bytes.utf8(name));
+        Tank tank = turns.flow(Bytes.utf8(name));
         tank.name = name;
         tank.bytes += bytes;
         turns.waits(tank);
@@ -84,6 +84,6 @@ class TurnsTest {
         serve(100);
         serve(100);
         assertThat(turns.next()).isNull();
-        assertThat(turns.lines()).isEmpty();
+        assertThat(turns.flows()).isEmpty();
     }
 }

@@ -19,13 +19,13 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Keeps operations in flight: a fixed number (closed loop), or as they fall due (open loop). */
-final class Driver {
+final class LoadGenerator {
     private static final long REFUSAL_PAUSE_MILLIS = 20;
     private static final long TICK_NANOS = 200_000;
     private static final long NONE = Long.MIN_VALUE;
 
     private final BenchPlan plan;
-    private final Load load;
+    private final BenchWorkload load;
     private final Meter meter;
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -33,7 +33,7 @@ final class Driver {
     private final AtomicInteger fillings = new AtomicInteger();
     private final AtomicInteger nextSlot = new AtomicInteger();
 
-    Driver(BenchPlan plan, Load load, Meter meter) {
+    LoadGenerator(BenchPlan plan, BenchWorkload load, Meter meter) {
         this.plan = plan;
         this.load = load;
         this.meter = meter;
@@ -67,7 +67,9 @@ final class Driver {
      */
     private void attempt(int slot, long began, Runnable then) {
         load.next(slot).whenComplete((result, broken) -> {
-            if (result instanceof CounterResult.Refused refused && Load.transientRefusal(refused) && !stopping.get()) {
+            if (result instanceof CounterResult.Refused refused
+                    && BenchWorkload.transientRefusal(refused)
+                    && !stopping.get()) {
                 boolean busy = refused.code().equals(ErrorCode.BUSY.name());
                 if (busy) {
                     meter.busy(1);

@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /** The operations of one service. Each is retried by its session until it has a definite outcome. */
-final class Load {
+final class BenchWorkload {
     private static final Duration SESSION = Duration.ofMinutes(2);
     private static final Duration LOCK_TTL = Duration.ofSeconds(30);
     /** Commands in flight while locks are taken that stay held. */
@@ -52,7 +52,7 @@ final class Load {
     private final AtomicLongArray acknowledged;
 
     /** Sessions are dealt out to {@code clients} in turn. */
-    Load(BenchPlan plan, List<ClusterClient> clients) {
+    BenchWorkload(BenchPlan plan, List<ClusterClient> clients) {
         this.plan = plan;
         this.acknowledged = new AtomicLongArray(plan.keys());
         this.clients = clients;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The cluster and group that a command asks, and how it asks them; mixed into every client command. */
-public final class Target {
+public final class ClientOptions {
     /** The client ends its calls by itself. This only guards against a client that does not. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 

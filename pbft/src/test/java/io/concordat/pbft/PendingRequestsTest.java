@@ -13,7 +13,7 @@ import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
-import io.concordat.pbft.Requests.Forwarded;
+import io.concordat.pbft.PendingRequests.Forwarded;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Event;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What clients send to backups reaches the primary through them. Node 1 is the honest primary. */
-class RequestsTest {
+class PendingRequestsTest {
     private final TestGroup group = new TestGroup(4);
 
     @Test

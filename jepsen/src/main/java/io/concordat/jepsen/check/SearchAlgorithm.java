@@ -3,7 +3,7 @@ package io.concordat.jepsen.check;
 import java.util.Optional;
 
 /** Decides any problem, given time and memory. Stateless. */
-public interface Engine {
+public interface SearchAlgorithm {
     String name();
 
     <S> Verdict decide(Problem<S> problem, SearchBudget budget);

@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /** The transport of a node that changes what it sends, outside the protocol. */
-final class ChangedTransport implements Transport {
+final class TamperingTransport implements Transport {
     private final Transport correct;
     private final Changes changes;
     /** One for each connection: the engine compares them by identity. */
     private final Map<ClientConnection, ChangedConnection> connections = new ConcurrentHashMap<>();
 
-    ChangedTransport(Transport correct, Changes changes) {
+    TamperingTransport(Transport correct, Changes changes) {
         this.correct = correct;
         this.changes = changes;
     }

@@ -28,8 +28,8 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
-import io.concordat.simulation.internal.byzantine.ChangedTransport.Changes;
 import io.concordat.simulation.internal.byzantine.MessageFields.BundleContents;
+import io.concordat.simulation.internal.byzantine.TamperingTransport.Changes;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerHello.SignedStart;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * a connection, and everything for clients. What it changes it signs again with its own key. It also withholds
  * messages, sends them late, repeats old ones, and sends messages that it has no reason to send.
  */
-final class AnyField extends Behaviour {
+final class AnyFieldAdversary extends Behaviour {
     private static final long LATEST_NANOS = 3_000_000_000L;
 
     private static final int LATE_PERCENT = 2;

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  * A file system for each node's data, in a file, whose power can be cut: the kernel then drops what was not synced
  * (EXT4_IOC_SHUTDOWN without flushing the journal).
  */
-final class OwnDisks implements AutoCloseable {
+final class PowerCutDisks implements AutoCloseable {
     private static final long IMAGE_BYTES = 512L << 20;
     private static final long UNMOUNT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -38,7 +38,7 @@ final class OwnDisks implements AutoCloseable {
         try {
             Path scratch = Files.createTempDirectory("concordat-probe");
             Path data = Files.createDirectory(scratch.resolve("data"));
-            try (OwnDisks disks = new OwnDisks()) {
+            try (PowerCutDisks disks = new PowerCutDisks()) {
                 disks.mount(data);
                 Files.writeString(data.resolve("file"), "text");
                 disks.cut(List.of(data));

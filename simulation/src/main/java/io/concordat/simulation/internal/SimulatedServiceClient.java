@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A program that uses the production clients of the built-in services. It acquires locks, acquires them again, cancels
  * waits and releases them. It also adds to a counter, which the group hosts only after an upgrade.
  */
-public final class ServiceUser {
+public final class SimulatedServiceClient {
     /** How long the session of a lock client outlasts its process. */
     public static final long SESSION_NANOS = 30_000_000_000L;
 
@@ -45,7 +45,7 @@ public final class ServiceUser {
     private long nextAt;
 
     /** @param drifting whether the clocks of nodes may drift by more than a lock client assumes by default */
-    public ServiceUser(ClusterClient client, String name, boolean drifting, LockHolders holders) {
+    public SimulatedServiceClient(ClusterClient client, String name, boolean drifting, LockHolders holders) {
         this.name = name;
         this.holders = holders;
         this.clock = client.runtime().clock();
