@@ -53,7 +53,7 @@ public final class ClientSession {
     private final SessionBackoff backoff;
     private ErrorCode lastRefusal = ErrorCode.NO_QUORUM;
     private volatile Outcome.@Nullable Refused ended;
-    /** Null until the session was started. */
+    /** Null until the session is started. */
     volatile @Nullable Bytes id;
 
     ClientSession(ClusterClient client, long timeToLive, long openBy, Listener listener) {
@@ -257,7 +257,7 @@ public final class ClientSession {
                 goBack = true;
                 ErrorCode code = results.failure().error();
                 // Under PBFT every member accepts bundles, so one bundle may be in the log twice. An answer from the
-                // second node says nothing about the first.
+                // second log entry says nothing about the first.
                 boolean once = from.node() != QuorumConnection.ALL_MEMBERS;
                 if (results.failure().nothingHappened()
                         || (once && results.failure().isFinal())) {
@@ -465,7 +465,7 @@ public final class ClientSession {
             return number > last;
         }
 
-        /** Returns false while earlier events are missing. These are then delivered after them. */
+        /** Returns false while earlier events are missing. The given events are delivered after the missing ones. */
         boolean accept(long first, List<Bytes> events) {
             for (int i = 0; i < events.size(); i++) {
                 if (misses(first + i)) {

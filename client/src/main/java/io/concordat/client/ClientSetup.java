@@ -60,7 +60,7 @@ public record ClientSetup(
      * @param longestBackoff the longest pause while looking for the leader
      * @param busyBackoff the longest pause after BUSY, and every pause once the retry budget is spent
      * @param alone under PBFT, how long only the primary has a command before it is sent to all members
-     * @param suspicion for how long a node that did not answer is not taken for the leader
+     * @param suspicion for how long a node that did not answer is not tried as the leader
      */
     public record Timeouts(
             long attempt, long alone, long firstBackoff, long longestBackoff, long busyBackoff, long suspicion) {

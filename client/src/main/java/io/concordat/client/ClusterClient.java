@@ -163,7 +163,7 @@ public final class ClusterClient implements AutoCloseable {
         return setup.replies().surplusNanos();
     }
 
-    /** The longest silence after which a session can end: {@code limits.session-life-seconds}. */
+    /** The longest time to live of a session: {@code limits.session-life-seconds}. */
     public Duration longestSession() {
         return Duration.ofNanos(setup.limits().sessionLifeNanos());
     }

@@ -26,8 +26,8 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
 
         /**
          * Changes are missing: those up to {@code index} are no longer kept here, because the listener was too slow,
-         * the member has installed a snapshot, or it has restarted from one. Read with a query what you keep. Let the
-         * query answer with {@link Query#index()}, and skip the changes up to that index.
+         * the member has installed a snapshot, or it has restarted from one. Reload your copy of the state with a
+         * query. Let the query answer with {@link Query#index()}, and skip the changes up to that index.
          */
         default void gap(long index) {}
     }

@@ -7,11 +7,11 @@ package io.concordat.api;
  *     or failed when the node must be closed
  * @param term Raft's term, PBFT's view
  * @param leader the node that leads, 0 if this member has no leader
- * @param commitIndex the last batch that is committed, as far as this member is informed
+ * @param commitIndex the last batch that is committed, according to this member
  * @param appliedIndex the last batch that it has executed
  */
 public record GroupStatus(String role, long term, int leader, long commitIndex, long appliedIndex) {
-    /** Whether this member can answer: it has a leader and does not recover from a lost disk. */
+    /** Whether this member can answer: it has a leader and is not recovering from a state loss. */
     public boolean ready() {
         return leader != 0 && !role.equals("recovery");
     }

@@ -19,7 +19,7 @@ public interface Node extends AutoCloseable {
      * Calls {@code listener} after a change of role, term or leader, with the newest status: changes in quick
      * succession may be reported as one.
      *
-     * @return ends it when closed
+     * @return a handle; closing it removes the listener
      */
     AutoCloseable onStatusChange(String group, Consumer<GroupStatus> listener);
 
@@ -28,8 +28,8 @@ public interface Node extends AutoCloseable {
      * exports. The newest changes are kept in memory ({@code changes.kept-bytes}), also those that a start executes
      * again from its log, so that a program can continue after the last index it has seen.
      *
-     * @param afterIndex of the last changes that are known; 0 for all from the beginning
-     * @return ends it when closed
+     * @param afterIndex the last index that the caller has processed; 0 for all from the beginning
+     * @return a handle; closing it removes the listener
      */
     AutoCloseable listen(String group, long afterIndex, Changes.Listener listener);
 

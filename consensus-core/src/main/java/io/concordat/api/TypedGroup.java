@@ -45,7 +45,7 @@ public final class TypedGroup<Q, R> {
 
     private static <R> R reply(Bytes bytes, Codec<R> codec) throws MalformedException {
         if (bytes.isEmpty() || bytes.get(0) != TypedStateMachine.REPLY) {
-            throw new MalformedException("the state machine has not understood the request");
+            throw new MalformedException("the state machine could not decode the request");
         }
         return codec.decode(bytes.slice(1, bytes.length() - 1));
     }

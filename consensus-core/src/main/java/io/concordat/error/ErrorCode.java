@@ -51,7 +51,8 @@ public enum ErrorCode {
             5,
             "The group's state has reached its limit, in total or for this client.",
             "Delete what is not needed; see limits.state-bytes and limits.state-bytes-per-client."),
-    CAS_MISMATCH(Outcome.REFUSED, false, 5, "The value found is not the value expected.", "Read it and try again."),
+    CAS_MISMATCH(
+            Outcome.REFUSED, false, 5, "The current value differs from the expected one.", "Read it and try again."),
     COUNTER_OVERFLOW(
             Outcome.REFUSED,
             false,
@@ -184,7 +185,7 @@ public enum ErrorCode {
         return Optional.empty();
     }
 
-    /** Reads the name of a code, with which a message ends. */
+    /** Reads the name of a code from the end of a message. */
     public static ErrorCode last(ByteReader in) throws MalformedException {
         if (in.remaining() > MAX_NAME_BYTES) {
             throw new MalformedException("an error code of " + in.remaining() + " bytes");

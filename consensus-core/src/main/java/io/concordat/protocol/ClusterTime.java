@@ -90,8 +90,8 @@ public final class ClusterTime {
     }
 
     /**
-     * A quorum votes now for proposals up to this time. It is less than that of the leader when a proposal reached the
-     * others late, because they measure from that one.
+     * The latest time for which a quorum votes now. It is behind the leader's time if a proposal reached the other
+     * replicas late, because they measure from its arrival.
      */
     public void acceptable(long nanos, long now) {
         acceptable = nanos;

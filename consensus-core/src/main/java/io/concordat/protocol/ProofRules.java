@@ -78,7 +78,8 @@ public interface ProofRules {
         String record(RecordOp.Put record);
 
         /**
-         * The error in an entry's certificate, null if it is missing; or null if it is valid. Called from any thread.
+         * The error in an entry's certificate, or null if it is valid. A missing certificate is passed as null. Called
+         * from any thread.
          */
         @Nullable
         String entry(LogEntry entry, RecordOp.@Nullable Put certificate);

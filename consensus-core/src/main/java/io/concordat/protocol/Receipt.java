@@ -179,7 +179,7 @@ public record Receipt(
                 return "bundle: its client is not enrolled";
             }
             if (!proofContext.verifier().verify(key, bundle.signedBytes(), bundle.signature())) {
-                return "bundle: its client's signature does not hold";
+                return "bundle: its client's signature is invalid";
             }
             if (receipt.number() < bundle.firstNumber() || receipt.number() > bundle.lastNumber()) {
                 return "number: the bundle holds no command " + receipt.number();

@@ -65,7 +65,7 @@ public final class ChangeFeed {
         return size;
     }
 
-    /** Hands over all changes behind {@code index}, first those that are kept; until the result is closed. */
+    /** Delivers all changes after {@code index}, the stored ones first, until the returned handle is closed. */
     public synchronized AutoCloseable listen(long index, Changes.Listener listener) {
         Subscription subscription = new Subscription(index, listener);
         subscriptions.add(subscription);

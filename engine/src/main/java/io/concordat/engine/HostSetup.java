@@ -18,8 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a node is made of. Production and simulator fill in the same record, so that what is simulated is what
- * runs.
+ * The components of a node. Production and simulator use the same record, so the simulator runs production code.
  *
  * @param signing whether peer envelopes and bundles must bear signatures (false only in an insecure cluster)
  * @param genesis the configuration all members started from
@@ -52,7 +51,7 @@ public record HostSetup(
             this(id, name, machines, null);
         }
 
-        /** One object for all states: its {@link StateMachine#open} starts over each time. */
+        /** Reuses one machine for all states: {@link StateMachine#open} must reset it. */
         public HostedGroup(int id, String name, StateMachine machine) {
             this(id, name, () -> machine);
         }
@@ -78,7 +77,7 @@ public record HostSetup(
 
         /**
          * Bytes of {@code member} were refused: malformed, with a wrong signature, or from a member that is cut off
-         * after too many such. Called on any thread.
+         * after too many invalid messages. Called on any thread.
          */
         default void refused(int member, String why) {}
     }

@@ -57,7 +57,7 @@ public final class NodeMain {
      * fails.
      *
      * @param customizer may replace parts of the node, for tests with a Byzantine member
-     * @throws ConfigRefused for files that make no sense
+     * @throws ConfigRefused for invalid configuration files
      */
     public static void run(Path home, UnaryOperator<HostSetup> customizer) throws StartRefused {
         RunningNode node = RunningNode.start(NodeFile.read(home), home, new TreeMap<>(), NodeMain::die, customizer);

@@ -62,7 +62,7 @@ public final class NodeMetrics implements MeterBinder {
     /** Throws {@link IllegalArgumentException} for a node that this library did not make. */
     public NodeMetrics(Node node) {
         if (!(node instanceof HostedNode ours)) {
-            throw new IllegalArgumentException("no metrics of " + node + ": it is no node of this library");
+            throw new IllegalArgumentException("no metrics of " + node + ": this library did not create the node");
         }
         this.source = ours;
     }
@@ -103,7 +103,7 @@ public final class NodeMetrics implements MeterBinder {
             for (String metricName : group.getValue().getMachineMap().keySet()) {
                 Gauge.builder("concordat.machine", source, from -> status(from, name)
                                 .getMachineOrDefault(metricName, 0))
-                        .description("metrics of the state machine; of counters since it was opened")
+                        .description("metrics of the state machine; counts restart when it is opened")
                         .tags(tags.and("figure", metricName))
                         .register(registry);
             }

@@ -310,7 +310,7 @@ public final class NodeProcesses {
 
     /**
      * How a node's process bounds its memory beside the heap, and how long its collector may stop it; {@code
-     * bin/concordat node} says the same. What the heap does not hold are RocksDB's tables, buffers of connections,
+     * bin/concordat node} says the same. Outside the heap are RocksDB's tables, buffers of connections,
      * compiled code and what malloc keeps of memory that was freed.
      */
     public static final class NodeMemory {

@@ -70,7 +70,7 @@ public final class RunningNode extends HostedNode {
      *
      * @param home a directory {@code node-I} as init writes it
      * @param failed called once, on any thread, when storage or an invariant has failed; the process should end
-     * @throws ConfigRefused for files that make no sense
+     * @throws ConfigRefused for invalid configuration files
      * @throws StartRefused for a directory that is foreign, damaged or held by another process, or a port that is taken
      */
     public static RunningNode start(Path home, Consumer<String> failed) throws StartRefused {
@@ -135,11 +135,11 @@ public final class RunningNode extends HostedNode {
     }
 
     /**
-     * Takes a data directory that was copied while the node ran, or after a crash, for the original from the next start
-     * on. Only when no newer copy exists: what the node promised after the copy was made would be lost.
+     * Marks a data directory as the original, although it was copied while the node ran or after a crash. Call it only
+     * if no newer copy exists: votes and acknowledgements after the copy would be lost.
      *
-     * @return the groups that were accepted; the others are no such copies, or have lost more, and were not changed
-     * @throws ConfigRefused for files that make no sense
+     * @return the groups that were accepted; groups that are not copies, or have another state loss, are unchanged
+     * @throws ConfigRefused for invalid configuration files
      * @throws StartRefused for a directory that is foreign, damaged or held by another process
      */
     public static List<String> acceptMoved(Path home) throws StartRefused {

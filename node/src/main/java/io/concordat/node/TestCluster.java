@@ -45,12 +45,12 @@ public final class TestCluster implements AutoCloseable {
         this.network = options.network();
     }
 
-    /** Crash faults: {@code members} = 2f+1 survive f of them. */
+    /** Crash faults: 2f+1 {@code members} tolerate f faulty ones. */
     public static Builder raft(int members) {
         return new Builder("raft", members);
     }
 
-    /** Byzantine faults: {@code members} = 3f+1 survive f of them. */
+    /** Byzantine faults: 3f+1 {@code members} tolerate f faulty ones. */
     public static Builder pbft(int members) {
         return new Builder("pbft", members);
     }

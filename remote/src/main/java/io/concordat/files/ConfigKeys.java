@@ -30,7 +30,7 @@ public final class ConfigKeys {
     private static final Limits USUAL = Limits.DEFAULTS;
     private static final List<ConfigKey> OF_A_NODE = List.of(
             ConfigKey.of(NODE, FLAG, "log.sync", "true")
-                    .means("Whether a write is synced before it is acknowledged. false loses data with the power."),
+                    .means("Whether a write is synced before it is acknowledged. With false, a power cut loses data."),
             ConfigKey.of(NODE, BYTES, "disk.reserve", "256MiB", "0 to 64GiB")
                     .means("Free space below which a node takes no writes; a restart may need what the write-ahead log"
                             + " holds."),
@@ -41,7 +41,7 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, DURATION, "client.timeout", "10s", "1ms to 86400s")
                     .means("How long a program that hosts the node waits for the outcome of a command or query."),
             ConfigKey.of(NODE, DURATION, "client.session", "60s", "1s to 86400s")
-                    .means("Silence after which the session of a program that hosts the node ends."),
+                    .means("Idle time after which the session of a program that hosts the node ends."),
             ConfigKey.of(NODE, FLAG, "http.enabled", "false")
                     .means("Whether the node serves /metrics, /livez, /readyz and /status over HTTP, on its peer port"
                             + " + 2."),
@@ -52,7 +52,7 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, NUMBER, "net.io-threads", "2", "1 to 64").means("Threads for connections."));
     private static final List<ConfigKey> OF_THE_CLUSTER = List.of(
             ConfigKey.of(CLUSTER, TEXT, "protocol", "raft")
-                    .means("Who agrees: raft (crash faults, n = 2f+1) or pbft (Byzantine faults, n = 3f+1)."),
+                    .means("The protocol: raft (crash faults, n = 2f+1) or pbft (Byzantine faults, n = 3f+1)."),
             ConfigKey.of(CLUSTER, TEXT, "services", "counter,lock,limiter")
                     .means("Services mounted in group main, separated by commas."),
             ConfigKey.of(CLUSTER, TEXT, "limiter.keys", "")
@@ -64,7 +64,7 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, FLAG, "tls", "true").means("TLS 1.3 with pinned keys on every connection."),
             ConfigKey.of(CLUSTER, FLAG, "signatures", "true").means("Whether promises and bundles are signed."),
             ConfigKey.of(CLUSTER, DURATION, "raft.election-timeout", "500ms", "50ms to 60s")
-                    .means("Least silence of the leader before an election; each follower waits between one and two of"
+                    .means("Minimum leaderless time before an election; each follower waits between one and two of"
                             + " these."),
             ConfigKey.of(CLUSTER, DURATION, "raft.heartbeat-interval", "", "1ms to 60s")
                     .means("Pause between heartbeats; by default a fraction of the election timeout."),

@@ -96,7 +96,7 @@ public final class ConcordatClient implements AutoCloseable {
         return CounterClient.of(group(SERVICES));
     }
 
-    /** Rate limits that the cluster decides call by call, and where they are stored. */
+    /** The client that stores rate limits and asks the cluster for each decision. */
     public LimiterClient limits() {
         return LimiterClient.of(group(SERVICES));
     }

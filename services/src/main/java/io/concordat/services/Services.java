@@ -40,8 +40,8 @@ public final class Services implements StateMachine {
     }
 
     /**
-     * What the bytes of a service begin with. Throws {@link IllegalArgumentException} for a name of no or over 255
-     * bytes.
+     * The prefix of a service's messages. Throws {@link IllegalArgumentException} for a name that is empty or longer
+     * than 255 bytes.
      */
     public static Bytes prefix(String name) {
         Bytes utf8 = Bytes.utf8(name);

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** One way in which a replica does not follow its protocol. The seed decides which replica has which behaviour. */
 public interface ByzantineBehaviour {
-    /** In reports. */
+    /** The name in reports. */
     String name();
 
     /** Whether the replica must be killed and restarted again and again to show this behaviour. */

@@ -181,7 +181,7 @@ public final class Simulation {
         });
     }
 
-    /** Both included. */
+    /** Sets the range of seeds; both ends are included. */
     public Simulation seeds(long first, long last) {
         return new Simulation(plan, first, last);
     }

@@ -107,7 +107,7 @@ public final class SimulationReport {
         private final TreeMap<String, TreeMap<String, Long>> changedFields = new TreeMap<>();
 
         /**
-         * Of one behaviour.
+         * The counts of one behaviour.
          *
          * @param deviated messages that a correct replica would not have sent, or would not have withheld
          * @param refused messages of such a replica that correct replicas dropped

@@ -120,7 +120,7 @@ public final class BenchCommand extends ClientCommand {
                     "1 or more of each, no more sessions than outstanding, no more clients than sessions");
         }
         if (duration.isZero()) {
-            throw CommandFailed.usage("nothing is measured in no time", "--duration 1s or more");
+            throw CommandFailed.usage("the duration must be positive", "--duration 1s or more");
         }
         List<ClusterConnection> connections = new ArrayList<>();
         try {

@@ -86,7 +86,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
         return states.entrySet().stream()
                 .filter(e -> e.getValue().size() > 1)
                 .map(e -> "replicas have different states at index " + e.getKey() + ": nodes "
-                        + e.getValue().values() + ". Stop the nodes of the smaller part, move their data"
+                        + e.getValue().values() + ". Stop the nodes of the minority, move their data"
                         + " directories aside and start them with empty ones: the others fill them again")
                 .findFirst()
                 .orElse(null);

@@ -82,7 +82,7 @@ public final class CounterCommands {
         return write(name, options, counters -> counters.compareAndSet(name, expected, value));
     }
 
-    @Command(name = "delete", description = "Bring it back to 0, and print the value before.")
+    @Command(name = "delete", description = "Reset it to 0, and print the previous value.")
     int delete(@Parameters(paramLabel = "NAME") String name, @Mixin WriteOptions options) {
         return write(name, options, counters -> counters.delete(name));
     }

@@ -80,7 +80,7 @@ public final class ReferenceCommands {
     /** Configuration keys and their effective values. */
     @Command(
             name = "config",
-            description = "Every configuration key, and what holds here.",
+            description = "Every configuration key, and its effective value.",
             footer = {"", "Examples:", "  concordat config docs", "  concordat config print my/node-1 -o json"})
     public static final class ConfigCommand {
         @Command(name = "docs", description = "Every key with file, default and meaning.")

@@ -25,7 +25,7 @@ record Seeds(long first, long last) {
         } catch (NumberFormatException e) {
             // Refused below, as other ranges that make no sense.
         }
-        throw CommandFailed.usage("'" + range + "' is no range of seeds", "A..B, such as 1..100");
+        throw CommandFailed.usage("'" + range + "' is not a range of seeds", "A..B, such as 1..100");
     }
 
     long count() {

@@ -76,7 +76,7 @@ public final class StatusCommand extends ClientCommand {
             try {
                 found.put(node, ClientOptions.await(future, PROOF_WAIT).size());
             } catch (CommandFailed e) {
-                Output.say("node " + node + " does not say what evidence it keeps: " + e.getMessage());
+                Output.say("node " + node + " did not return its evidence: " + e.getMessage());
             }
         });
         return found;

@@ -19,12 +19,12 @@ import picocli.CommandLine.Option;
 /** Copies under one identity, in networks that split round by round. */
 @Command(
         name = "twins",
-        description = "Try PBFT with members that sit twice, in every way a network can split, or by chance.",
+        description = "Test PBFT with duplicated members, under all partitions or under random ones.",
         footer = {
             "",
             "Examples:",
             "  concordat twins                                  four members, one twin, four rounds, completely",
-            "  concordat twins --rounds 12 --seeds 1..100000    longer ones by chance",
+            "  concordat twins --rounds 12 --seeds 1..100000    longer, random scenarios",
             "  concordat twins --twins 2 --seeds 1..1000        must find something: two of four are too many"
         })
 public final class TwinsCommand extends ResultCommand {
@@ -33,10 +33,10 @@ public final class TwinsCommand extends ResultCommand {
     @Option(names = "--nodes", paramLabel = "N", description = "Members (default 4).")
     private int nodes = 4;
 
-    @Option(names = "--twins", paramLabel = "N", description = "Members that sit twice (default 1).")
+    @Option(names = "--twins", paramLabel = "N", description = "Members that run as two replicas (default 1).")
     private int twins = 1;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Splits in a row (default 4).")
+    @Option(names = "--rounds", paramLabel = "N", description = "Consecutive partitions (default 4).")
     private int rounds = 4;
 
     @Option(names = "--seeds", paramLabel = "A..B", description = "By chance instead of completely.")

@@ -53,7 +53,7 @@ final class LockAcquire implements Callable<Integer> {
         mode.need();
         ClientOptions target = write.target;
         if (ttl.isZero()) {
-            throw CommandFailed.usage("a hold of no time is none", "--ttl 1s or more");
+            throw CommandFailed.usage("the time to live must be positive", "--ttl 1s or more");
         }
         String named = session;
         SessionFile file = named == null

@@ -62,7 +62,8 @@ public final class LockCalls implements ClientSession.Listener {
                     try {
                         return LockMessages.decodeReply(outcome.orThrow());
                     } catch (MalformedException e) {
-                        throw new CommandFailed(ErrorCode.INTERNAL, "the reply is not a lock's: " + e.getMessage(), "");
+                        throw new CommandFailed(
+                                ErrorCode.INTERNAL, "malformed reply of the lock service: " + e.getMessage(), "");
                     }
                 });
     }
@@ -86,7 +87,7 @@ public final class LockCalls implements ClientSession.Listener {
                 ended(gaveUp.ticket(), decoded);
             }
         } catch (MalformedException e) {
-            lost("an event that is no lock's: " + e.getMessage());
+            lost("malformed event of the lock service: " + e.getMessage());
         }
     }
 
@@ -157,7 +158,7 @@ public final class LockCalls implements ClientSession.Listener {
         LockNeed need() {
             if ((permits == null) != (of == null) || shared && permits != null) {
                 throw CommandFailed.usage(
-                        "these modes do not go together", "--shared, or --permits N --of M, or neither");
+                        "these lock modes cannot be combined", "--shared, or --permits N --of M, or neither");
             }
             if (permits == null || of == null) {
                 return shared ? LockNeed.SHARED : LockNeed.EXCLUSIVE;

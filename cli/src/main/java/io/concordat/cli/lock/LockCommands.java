@@ -52,7 +52,7 @@ public final class LockCommands extends LockRun {
                     boolean force,
             @Mixin WriteOptions write) {
         if (force == (session != null)) {
-            throw CommandFailed.usage("it is not clear whose hold is to end", "--session S, or --force");
+            throw CommandFailed.usage("the holder to release is not specified", "--session S, or --force");
         }
         if (session == null) {
             return forceRelease(name, write);

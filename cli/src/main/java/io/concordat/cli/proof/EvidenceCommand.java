@@ -147,7 +147,7 @@ public final class EvidenceCommand {
                 } catch (MalformedException e) {
                     error = e.getMessage();
                 }
-                Output.say("node " + node + " keeps something that is no evidence: " + error);
+                Output.say("node " + node + " stores invalid evidence: " + error);
             }
         }
 

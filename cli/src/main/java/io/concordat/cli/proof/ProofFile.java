@@ -62,7 +62,7 @@ final class ProofFile {
     /** Checks every proof in {@code file}. Of each: {@code ok}, and what it proves, or the field that is wrong. */
     static List<Map<String, Object>> check(Path file, ClusterFile cluster) throws IOException {
         if (Files.size(file) > MAX_BYTES) {
-            throw CommandFailed.usage(file + " is larger than any file of proofs", "what --receipt or export wrote");
+            throw CommandFailed.usage(file + " is too large for a proof file", "what --receipt or export wrote");
         }
         String text;
         try {
@@ -86,7 +86,7 @@ final class ProofFile {
             return switch (format) {
                 case RECEIPT -> receipt(proof);
                 case EVIDENCE -> evidence(proof);
-                default -> throw new NotProof("format", "'" + format + "' is none that this build reads");
+                default -> throw new NotProof("format", "'" + format + "' is not supported by this build");
             };
         } catch (NotProof e) {
             return refuted(e);
@@ -118,7 +118,7 @@ final class ProofFile {
             } else if (expected.isMissingNode()) {
                 throw new NotProof(within + field, "this field is unknown");
             } else if (!expected.equals(value)) {
-                String error = value.isMissingNode() ? "it is missing" : "it is not what the signed parts say";
+                String error = value.isMissingNode() ? "it is missing" : "it differs from the signed content";
                 throw new NotProof(within + field, error);
             }
         }

@@ -50,7 +50,7 @@ public interface Completion {
         }
 
         /**
-         * @throws StorageException when the operation failed or does not end; {@code what} it was is part of the
+         * @throws StorageException when the operation failed or does not end; {@code what} names the operation in the
          *     message
          */
         public void await(String what) throws StorageException {

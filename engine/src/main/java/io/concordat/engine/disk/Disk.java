@@ -14,7 +14,7 @@ public interface Disk extends AutoCloseable {
 
     /**
      * Whether so little space is free that a replica may only write its votes and its watermark. Once true, it stays
-     * true until clearly more is free. May block, so not for loops; thread-safe.
+     * true until clearly more is free. May block, so do not call it on a loop; thread-safe.
      */
     default boolean shortOfSpace() throws IOException {
         return false;

@@ -84,7 +84,7 @@ public final class InMemoryFolder implements SnapshotFolder {
         return copy;
     }
 
-    /** A power cut: each name that was not synced exists or not, each content is old, new or torn. */
+    /** Simulates a power cut. An unsynced name may be lost; unsynced content is old, new or torn. */
     public synchronized void cut(RandomSource random) {
         TreeMap<String, Content> left = new TreeMap<>();
         TreeSet<String> all = new TreeSet<>(names.keySet());

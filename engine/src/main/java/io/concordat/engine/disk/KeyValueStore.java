@@ -46,7 +46,7 @@ public interface KeyValueStore extends AutoCloseable {
     }
 
     interface Visitor {
-        /** Returns whether to go on. */
+        /** Returns whether to continue. */
         boolean visit(Bytes key, Bytes value) throws IOException;
     }
 }

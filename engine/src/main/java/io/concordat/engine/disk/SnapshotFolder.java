@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A group's plain files beside the log: a flat folder. Blocks, so not for loops; thread-safe, but one name belongs to
- * one thread at a time. Nothing is durable before {@link #sync} of the file <em>and</em> {@link #syncNames}.
+ * A group's plain files beside the log: a flat folder. Blocks, so do not call it on a loop; thread-safe, but one name
+ * belongs to one thread at a time. Nothing is durable before {@link #sync} of the file <em>and</em> {@link #syncNames}.
  */
 public interface SnapshotFolder {
     /** The names of all files, ascending. */

@@ -58,14 +58,14 @@ public final class CounterClient {
         return submit(new CounterCommand.BoundedAdd(Bytes.utf8(name), delta, least, most));
     }
 
-    /** Brings it back to 0; the result is the value before. */
+    /** Resets the counter to 0; the result is the previous value. */
     public CompletableFuture<CounterResult> delete(String name) {
         return submit(new CounterCommand.Delete(Bytes.utf8(name)));
     }
 
     /**
-     * Deletes it after {@code time}; {@link Duration#ZERO}: never. Writes leave the deadline as it is, unless they
-     * bring the counter to 0, which deletes it.
+     * Deletes the counter after {@code time}; {@link Duration#ZERO}: never. Writes leave the deadline as it is, unless
+     * they bring the counter to 0, which deletes it.
      */
     public CompletableFuture<CounterResult> expire(String name, Duration time) {
         return submit(new CounterCommand.Expire(Bytes.utf8(name), time.toNanos()));
@@ -98,20 +98,20 @@ public final class CounterClient {
 
     /** The outcome of a counter command or read. */
     public sealed interface CounterResult {
-        /** The counter's value after it. */
+        /** The counter's value after the operation. */
         record Value(long value) implements CounterResult {}
 
         /**
          * Nothing was changed.
          *
-         * @param found the value that was in the way, when the counter itself refused; else null
+         * @param found the current value, if the counter service refused the command; else null
          */
         record Refused(String code, String message, @Nullable Long found) implements CounterResult {}
 
         /** It may have been executed, or may still be. */
         record Unknown(String message) implements CounterResult {}
 
-        /** The value. Throws {@link OutcomeException} for the other two. */
+        /** The value. Throws {@link OutcomeException} if the outcome is refused or unknown. */
         default long orThrow() {
             if (this instanceof Value value) {
                 return value.value();
@@ -136,7 +136,7 @@ public final class CounterClient {
                         ? new Value(reply.value())
                         : new Refused(refusal.name(), refusal.meaning(), reply.value());
             } catch (MalformedException e) {
-                return new Unknown("the reply is not a counter's: " + e.getMessage());
+                return new Unknown("malformed reply of the counter service: " + e.getMessage());
             }
         }
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients and the counters send each other, with its bytes. A command or query is a u8 for its kind, the sized
+ * What clients and the counters send each other, and its encoding. A command or query is a u8 for its kind, the sized
  * name and u64 fields. After a command, the state ignores opaque payload. A reply is a u8 0 and the value, or a u8 1,
  * the value that was found and an error code.
  */
@@ -211,7 +211,7 @@ public final class CounterMessages {
             }
         }
 
-        /** Brings it back to 0, and answers with the value before. */
+        /** Resets the counter to 0; the reply is the previous value. */
         record Delete(Bytes name) implements CounterCommand {
             @Override
             public <R> R accept(Visitor<R> visitor) {
@@ -220,8 +220,8 @@ public final class CounterMessages {
         }
 
         /**
-         * Deletes it {@code nanos} of cluster time from now; 0: never. Other commands leave the deadline as it is.
-         * Without effect on a counter that holds 0.
+         * Deletes the counter {@code nanos} of cluster time from now; 0: never. Other commands leave the deadline as it
+         * is. Without effect on a counter that holds 0.
          */
         record Expire(Bytes name, long nanos) implements CounterCommand {
             @Override

@@ -36,7 +36,7 @@ public final class LimiterClient {
         return new LimiterClient(link.service(LimiterProvider.NAME));
     }
 
-    /** To the limiter of a group of services, such as {@code main} of a cluster. */
+    /** For the limiter of a group with services, such as {@code main} of a cluster. */
     public static LimiterClient of(Group group) {
         return mounted(ServiceLink.of(group));
     }
@@ -46,7 +46,10 @@ public final class LimiterClient {
         return take(name, cost, null);
     }
 
-    /** As above under {@code limit}. What was consumed under another limit still counts. */
+    /**
+     * Takes {@code cost} tokens under {@code limit} instead of the stored limit. What was consumed under another limit
+     * still counts.
+     */
     public CompletableFuture<Decision> take(String name, long cost, @Nullable RateLimit limit) {
         return submit(new LimiterRequest.Take(Bytes.utf8(name), cost, limit)).thenApply(Decision.class::cast);
     }
@@ -92,7 +95,7 @@ public final class LimiterClient {
             }
             return reply;
         } catch (MalformedException e) {
-            throw new OutcomeException(new Outcome.Unknown("the reply is not a limiter's: " + e.getMessage()));
+            throw new OutcomeException(new Outcome.Unknown("malformed reply of the rate limiter: " + e.getMessage()));
         }
     }
 }

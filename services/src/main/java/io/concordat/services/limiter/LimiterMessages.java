@@ -8,18 +8,18 @@ import io.concordat.error.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What clients and the limiter send each other, with its bytes: a u8 for the kind, then the fields in order. */
+/** What clients and the limiter send each other, and its encoding: a u8 for the kind, then the fields in order. */
 public final class LimiterMessages {
     private LimiterMessages() {}
 
-    /** What clients ask of the limiter, with its bytes: u8 kind, then the fields in order. Names are UTF-8. */
+    /** What clients ask of the limiter, and its encoding: u8 kind, then the fields in order. Names are UTF-8. */
     public sealed interface LimiterRequest {
-        /** Most names in one {@link Renew}. */
+        /** The maximum number of names in one {@link Renew}. */
         int MAX_RENEWALS = 1_000;
 
         int HOLDER_BYTES = 16;
 
-        /** Takes {@code cost} tokens if there are as many. {@code limit} replaces the stored one; null uses that. */
+        /** Takes {@code cost} tokens if enough are left. {@code limit} overrides the stored limit unless it is null. */
         record Take(Bytes name, long cost, @Nullable RateLimit limit) implements LimiterRequest {
             @Override
             public <R> R accept(Visitor<R> visitor) {
@@ -165,11 +165,11 @@ public final class LimiterMessages {
         }
     }
 
-    /** The limiter's answers, with their bytes: u8 kind, then the fields in order. */
+    /** The limiter's answers, and their encoding: u8 kind, then the fields in order. */
     public sealed interface LimiterReply {
         /**
          * @param remaining tokens left
-         * @param retryAfterNanos when as many tokens as asked for can be there; 0 when they were, -1 when the burst is
+         * @param retryAfterNanos time until enough tokens are available; 0 if they were, -1 if the burst is
          *     smaller
          * @param resetAfterNanos when the bucket is full again if nothing is taken
          */
@@ -179,12 +179,12 @@ public final class LimiterMessages {
         /** A limit was stored or removed. */
         record Stored() implements LimiterReply {}
 
-        /** For each share of the request in its order. */
+        /** One grant for each share, in the order of the request. */
         record Renewed(List<Granted> grants) implements LimiterReply {
             /**
              * @param kept of the tokens that the client still held; fewer when its reservation had ended
              * @param added new tokens
-             * @param retryAfterNanos when one more token can be there; -1 when no limit is stored for the name
+             * @param retryAfterNanos time until one more token is available; -1 when no limit is stored for the name
              */
             public record Granted(long kept, long added, long retryAfterNanos) {}
         }
@@ -193,7 +193,7 @@ public final class LimiterMessages {
         record Listed(List<Entry> entries, boolean more) implements LimiterReply {
             /** A stored limit ({@code used} is false), or the state of a name in use. */
             public record Entry(Bytes name, boolean used, RateLimit limit, long remaining, long resetAfterNanos) {
-                /** What to ask for as {@code after} to continue behind this entry. */
+                /** The value of {@code after} that continues the list after this entry. */
                 public Bytes cursor() {
                     return Bytes.concat(new ByteWriter(1).u8(used ? 1 : 0).toBytes(), name);
                 }

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * group receives about ten requests a second, for all names together.
  *
  * <p>Reserved tokens count against the limit from the moment the group grants them, so that all clients together never
- * exceed it. A reservation ends by cluster time. This side stops using it earlier by its own clock, which started
- * before the request was sent and may be 1 % slower, and for a time that a Byzantine primary could gain. The tokens of
- * a crashed client are free again when its reservation ends.
+ * exceed it. A reservation ends by cluster time. The client stops using it earlier: it measures from before the request
+ * was sent, allows for a clock that is 1 % slow, and subtracts the time that a Byzantine primary could gain. The tokens
+ * of a crashed client are free again when its reservation ends.
  *
  * <p>The size of a reservation follows demand. When tokens run out although the group may have more, a call waits for
  * the next grant; when the group has none, it is refused at once. Thread-safe.
@@ -62,7 +62,7 @@ public final class LocalLimiter implements AutoCloseable {
     private long swept;
     private volatile boolean closed;
 
-    /** With a thread that renews its tokens. */
+    /** Starts a limiter with a thread that renews its tokens. */
     static LocalLimiter start(LimiterClient client, String prefix) {
         byte[] random = new byte[LimiterRequest.HOLDER_BYTES];
         new SecureRandom().nextBytes(random);

@@ -26,7 +26,7 @@ public record RateLimit(long rate, long perNanos, long burst) {
         }
     }
 
-    /** {@code rate} in each {@code period}, and as many at once. */
+    /** {@code rate} in each {@code period}, with a burst of {@code rate}. */
     public static RateLimit of(long rate, Duration period) {
         return new RateLimit(rate, period.toNanos(), rate);
     }

@@ -56,7 +56,7 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Becomes a candidate for {@code name}, the lock {@code election/name}. {@code locks} stays the caller's to close.
+     * Becomes a candidate for {@code name}, the lock {@code election/name}. The caller closes {@code locks}.
      */
     public static Election join(LockClient locks, String name, Task task) {
         return new Election(locks, name, task);

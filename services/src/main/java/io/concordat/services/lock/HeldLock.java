@@ -96,7 +96,7 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
-    /** {@link #release}, whatever it returns. */
+    /** Calls {@link #release} and ignores its result. */
     @Override
     public void close() {
         release();

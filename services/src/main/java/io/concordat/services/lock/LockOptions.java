@@ -27,7 +27,7 @@ public record LockOptions(
             throw new IllegalArgumentException("renewed every " + renewalPeriod + ", a hold of " + ttl + " is lost");
         }
         if (retryCount < 0 || retryDelay.isNegative() || timeout.isNegative() || drift < 0 || drift > 0.5) {
-            throw new IllegalArgumentException("retries, timeout and drift (at most 0.5) are not negative");
+            throw new IllegalArgumentException("retries, timeout and drift (at most 0.5) must not be negative");
         }
     }
 

@@ -111,7 +111,8 @@ final class LockSession implements ClientSession.Listener {
             try {
                 return decoder.decode(reply.bytes());
             } catch (MalformedException e) {
-                throw new LockFailedException(ErrorCode.INTERNAL, "the reply is not a lock's: " + e.getMessage());
+                throw new LockFailedException(
+                        ErrorCode.INTERNAL, "malformed reply of the lock service: " + e.getMessage());
             }
         }
         if (outcome instanceof Outcome.Refused refused) {
