@@ -18,7 +18,8 @@ class WordsTest {
                     + "|deeds?|treason|conspiracy|confess(es|ed)?|doubts?|doubted|desks?|newcomers?|patience"
                     + "|lineage|cloak|strangers?|life|lives|hears?|heard|believe[sd]?|remember(s|ed|ing)?|forget"
                     + "|forgets|forgotten|knows|stands|suffers?|accuse[sd]?|accusations?|polite|goes on|is told"
-                    + "|are told|was told|good again|made good|traitors?|for good|in vain";
+                    + "|are told|was told|good again|made good|traitors?|for good|in vain"
+                    + "|flaws?|flawless|brief|troubles?|mend(s|ed)?|namesakes?";
 
     private static final Pattern WORD = Pattern.compile("\\b(" + RETIRED + ")\\b");
     /** Names of settings, which users have in their files, and of fixed quotations. */
