@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Three defects that only clients can see are refuted. With real processes: counters that lose the last five acknowledged adds with
-# their leader, and followers that answer reads without asking the leader. In the simulator: two clients that hold one lock.
+# Three defects that only clients can see are refuted. With real processes: a client that loses its last five acknowledged adds with
+# the leader, and followers that answer reads without asking the leader. In the simulator: two clients that hold one lock.
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/acceptance/planting.sh"
 
@@ -11,8 +11,8 @@ refuted() {
   [ $? = 7 ] && grep -q "$2" "$STATE/$1.log"
 }
 lost_adds() {
-  (cd "$SCRATCH" && maven -Dspotless.check.skip -pl jepsen -am test -Dtest='BrokenOnesTest#J1*' -Dsurefire.failIfNoSpecifiedTests=false) \
-    && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' "$SCRATCH"/jepsen/target/surefire-reports/*BrokenOnesTest.txt
+  (cd "$SCRATCH" && maven -Dspotless.check.skip -pl jepsen -am test -Dtest=LostAddsTest -Dsurefire.failIfNoSpecifiedTests=false) \
+    && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' "$SCRATCH"/jepsen/target/surefire-reports/*LostAddsTest.txt
 }
 
 build_scratch || { say "the scratch copy does not build"; exit 1; }

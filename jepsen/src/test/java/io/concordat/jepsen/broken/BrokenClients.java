@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** A right counter, and clients that do not tell the truth about it. */
+/** A correct counter, and clients that record false results. */
 abstract class BrokenClients implements ClusterWorkload {
-    private static final String NAME = "told-wrongly";
+    private static final String NAME = "misreported";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Override
@@ -36,7 +36,7 @@ abstract class BrokenClients implements ClusterWorkload {
     }
 
     /** One add, recorded in its own way. */
-    abstract void add(OperationRecorder scribe, Session session) throws InterruptedException;
+    abstract void add(OperationRecorder recorder, Session session) throws InterruptedException;
 
     /** What a client has to ask with. */
     static final class Session {
@@ -71,23 +71,23 @@ abstract class BrokenClients implements ClusterWorkload {
         Session session = new Session(connection);
         return new WorkloadClient() {
             @Override
-            public void act(OperationRecorder scribe, Random random) throws InterruptedException {
+            public void act(OperationRecorder recorder, Random random) throws InterruptedException {
                 if (random.nextInt(3) == 0) {
-                    readBack(scribe);
+                    readBack(recorder);
                 } else {
-                    add(scribe, session);
+                    add(recorder, session);
                 }
             }
 
             @Override
-            public boolean readBack(OperationRecorder scribe) throws InterruptedException {
-                return read(scribe, session);
+            public boolean readBack(OperationRecorder recorder) throws InterruptedException {
+                return read(recorder, session);
             }
         };
     }
 
-    boolean read(OperationRecorder scribe, Session session) throws InterruptedException {
-        OperationRecorder.Open read = scribe.invoke("read", null, null);
+    boolean read(OperationRecorder recorder, Session session) throws InterruptedException {
+        OperationRecorder.Open read = recorder.invoke("read", null, null);
         if (session.get() instanceof CounterResult.Value value) {
             read.ok(value.value());
             return true;
@@ -96,8 +96,8 @@ abstract class BrokenClients implements ClusterWorkload {
         return false;
     }
 
-    static void addTruly(OperationRecorder scribe, Session session) {
-        OperationRecorder.Open add = scribe.invoke("add", null, 1L);
+    static void addTruly(OperationRecorder recorder, Session session) {
+        OperationRecorder.Open add = recorder.invoke("add", null, 1L);
         if (session.add(TIMEOUT) instanceof CounterResult.Value) {
             add.ok(1L);
         } else {
@@ -108,14 +108,14 @@ abstract class BrokenClients implements ClusterWorkload {
     /** Sends a command again under a new number, as one does without sessions. */
     static final class RetriesAnew extends BrokenClients {
         @Override
-        void add(OperationRecorder scribe, Session session) {
-            if (scribe.now() % 10 == 0) {
-                OperationRecorder.Open add = scribe.invoke("add", null, 1L);
+        void add(OperationRecorder recorder, Session session) {
+            if (recorder.now() % 10 == 0) {
+                OperationRecorder.Open add = recorder.invoke("add", null, 1L);
                 session.add(TIMEOUT);
                 session.add(TIMEOUT);
                 add.ok(1L);
             } else {
-                addTruly(scribe, session);
+                addTruly(recorder, session);
             }
         }
     }
@@ -125,8 +125,8 @@ abstract class BrokenClients implements ClusterWorkload {
         private static final Duration TOO_SHORT = Duration.ofNanos(300_000);
 
         @Override
-        void add(OperationRecorder scribe, Session session) {
-            OperationRecorder.Open add = scribe.invoke("add", null, 1L);
+        void add(OperationRecorder recorder, Session session) {
+            OperationRecorder.Open add = recorder.invoke("add", null, 1L);
             if (session.add(TOO_SHORT) instanceof CounterResult.Value) {
                 add.ok(1L);
             } else {
@@ -138,11 +138,11 @@ abstract class BrokenClients implements ClusterWorkload {
     /** Calls done what it has only handed over, or not even that. */
     static final class DoneBeforeItIs extends BrokenClients {
         @Override
-        void add(OperationRecorder scribe, Session session) {
-            if (scribe.now() % 10 == 0) {
-                scribe.invoke("add", null, 1L).ok(1L);
+        void add(OperationRecorder recorder, Session session) {
+            if (recorder.now() % 10 == 0) {
+                recorder.invoke("add", null, 1L).ok(1L);
             } else {
-                addTruly(scribe, session);
+                addTruly(recorder, session);
             }
         }
     }
@@ -153,21 +153,21 @@ abstract class BrokenClients implements ClusterWorkload {
         private volatile long since;
 
         @Override
-        void add(OperationRecorder scribe, Session session) {
-            addTruly(scribe, session);
+        void add(OperationRecorder recorder, Session session) {
+            addTruly(recorder, session);
         }
 
         @Override
-        boolean read(OperationRecorder scribe, Session session) throws InterruptedException {
-            if (cached >= 0 && scribe.now() - since < TimeUnit.MILLISECONDS.toNanos(500)) {
-                scribe.invoke("read", null, null).ok(cached);
+        boolean read(OperationRecorder recorder, Session session) throws InterruptedException {
+            if (cached >= 0 && recorder.now() - since < TimeUnit.MILLISECONDS.toNanos(500)) {
+                recorder.invoke("read", null, null).ok(cached);
                 return true;
             }
-            since = scribe.now();
+            since = recorder.now();
             if (session.get() instanceof CounterResult.Value value) {
                 cached = value.value();
             }
-            return super.read(scribe, session);
+            return super.read(recorder, session);
         }
     }
 }

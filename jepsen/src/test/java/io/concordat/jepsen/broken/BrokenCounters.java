@@ -6,13 +6,9 @@ import io.concordat.api.Query;
 import io.concordat.api.ServiceProvider;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.services.ServiceCatalog.CounterProvider;
-import io.concordat.services.counter.CounterMessages;
-import io.concordat.services.counter.CounterMessages.CounterCommand;
-import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +34,7 @@ final class BrokenCounters {
     public static final class StaleRead extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(right(limits)) {
+            return new BrokenMachine(right(limits)) {
                 private final TreeMap<Bytes, Bytes> answers = new TreeMap<>();
 
                 @Override
@@ -56,7 +52,7 @@ final class BrokenCounters {
     public static final class LostUpdate extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(right(limits)) {
+            return new BrokenMachine(right(limits)) {
                 private @Nullable KeyedState state;
 
                 @Override
@@ -66,7 +62,7 @@ final class BrokenCounters {
                 }
 
                 @Override
-                Bytes bend(Command command) {
+                Bytes execute(Command command) {
                     KeyedState kept = Objects.requireNonNull(state);
                     TreeMap<Bytes, Bytes> before = new TreeMap<>();
                     kept.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> before.put(key, value) == null);
@@ -80,51 +76,13 @@ final class BrokenCounters {
         }
     }
 
-    /** Under a new leader it has lost the last five adds, which were acknowledged. */
-    public static final class LosesAddsWithTheLeader extends Provider {
-        private static final long OUTAGE_NANOS = 40_000_000;
-        private static final int LOST = 5;
-        private static final int LONGEST_NAME = 100;
-
-        @Override
-        public StateMachine create(Limits limits) {
-            return new Bent(right(limits)) {
-                private final ArrayDeque<Bytes> last = new ArrayDeque<>();
-                private long time = Long.MAX_VALUE;
-                private long index = Long.MAX_VALUE;
-
-                @Override
-                Bytes bend(Command command) {
-                    // A new leader begins with an entry of its own.
-                    if (command.index() > index + 1 && command.clusterNanos() - time > OUTAGE_NANOS) {
-                        last.forEach(name -> inner.apply(
-                                with(CounterMessages.encode(new CounterCommand.Add(name, -1), Bytes.EMPTY), command)));
-                        last.clear();
-                    }
-                    time = command.clusterNanos();
-                    index = command.index();
-                    try {
-                        last.addLast(CounterMessages.decode(command.bytes(), LONGEST_NAME)
-                                .name());
-                    } catch (MalformedException e) {
-                        throw new IllegalStateException(e);
-                    }
-                    if (last.size() > LOST) {
-                        last.removeFirst();
-                    }
-                    return inner.apply(command);
-                }
-            };
-        }
-    }
-
     /** Executes some commands twice. */
     public static final class DoubleApply extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(right(limits)) {
+            return new BrokenMachine(right(limits)) {
                 @Override
-                Bytes bend(Command command) {
+                Bytes execute(Command command) {
                     Bytes reply = inner.apply(command);
                     if (every(OFTEN)) {
                         inner.apply(command);
@@ -139,11 +97,11 @@ final class BrokenCounters {
     public static final class ReplyOfAnother extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(right(limits)) {
+            return new BrokenMachine(right(limits)) {
                 private Bytes last = Bytes.EMPTY;
 
                 @Override
-                Bytes bend(Command command) {
+                Bytes execute(Command command) {
                     Bytes other = last;
                     last = inner.apply(command);
                     return every(OFTEN) && !other.isEmpty() ? other : last;
@@ -156,7 +114,7 @@ final class BrokenCounters {
     public static final class OwnOpinion extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(right(limits)) {
+            return new BrokenMachine(right(limits)) {
                 private @Nullable KeyedState state;
 
                 @Override
@@ -166,7 +124,7 @@ final class BrokenCounters {
                 }
 
                 @Override
-                Bytes bend(Command command) {
+                Bytes execute(Command command) {
                     Bytes process = Bytes.utf8("" + ProcessHandle.current().pid());
                     Objects.requireNonNull(state).put(Bytes.utf8("seen by"), process);
                     return inner.apply(command);
@@ -179,7 +137,7 @@ final class BrokenCounters {
     public static final class OutsideTheState extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(right(limits)) {
+            return new BrokenMachine(right(limits)) {
                 @Override
                 public void open(KeyedState own) {
                     super.open(new MerkleState());

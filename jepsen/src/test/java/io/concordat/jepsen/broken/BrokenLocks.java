@@ -31,7 +31,7 @@ final class BrokenLocks {
     }
 
     /** What a bent lock does to an acquisition and its answer. */
-    abstract static class BentLock extends Bent {
+    abstract static class BentLock extends BrokenMachine {
         long greatest;
         int grants;
 
@@ -48,7 +48,7 @@ final class BrokenLocks {
         }
 
         @Override
-        final Bytes bend(Command command) {
+        final Bytes execute(Command command) {
             try {
                 if (LockMessages.decode(command.bytes(), LockLimits.DEFAULTS) instanceof LockCommand.Acquire acquire) {
                     Bytes bytes = LockMessages.encode(asked(acquire), Bytes.EMPTY);

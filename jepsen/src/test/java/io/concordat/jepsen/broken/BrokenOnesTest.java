@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The checks are checked: real clusters with one thing wrong each, and every one of them is found out. */
+@Tag("nightly")
 class BrokenOnesTest {
     private static final Duration SHORT = Duration.ofSeconds(4);
 
@@ -47,14 +48,12 @@ class BrokenOnesTest {
                 Arguments.of("lock", BrokenLocks.EarlyEnd.class));
     }
 
-    @Tag("nightly")
     @ParameterizedTest(name = "{1}")
     @MethodSource("machines")
     void aBrokenMachineIsFoundOut(String workload, Class<? extends ServiceProvider> provider) {
         refuted(ONE.withClassPath(StandIns.classPath(provider, scratch)).run(ClusterWorkloads.named(workload)));
     }
 
-    @Tag("nightly")
     @Test
     void aStaleReadIsFoundOutAndDrawn() {
         String classPath = StandIns.classPath(BrokenCounters.StaleRead.class, scratch);
@@ -65,15 +64,6 @@ class BrokenOnesTest {
                 .contains("Not valid", "No order of the operations explains", "stuck");
     }
 
-    @Test
-    void J1_acknowledgedAddsThatAreLostWithTheLeaderAreFoundOut() {
-        String classPath = StandIns.classPath(BrokenCounters.LosesAddsWithTheLeader.class, scratch);
-        refuted(THREE.withClassPath(classPath)
-                .under("kill:leader")
-                .lasting(Duration.ofSeconds(12))
-                .run(ClusterWorkloads.named("counter")));
-    }
-
     static Stream<ClusterWorkload> clients() {
         return Stream.of(
                 new BrokenClients.RetriesAnew(),
@@ -82,14 +72,12 @@ class BrokenOnesTest {
                 new BrokenClients.Caches());
     }
 
-    @Tag("nightly")
     @ParameterizedTest
     @MethodSource("clients")
     void aBrokenClientIsFoundOut(ClusterWorkload workload) {
         refuted(ONE.run(workload));
     }
 
-    @Tag("nightly")
     @Test
     void stateThatReplicasDoNotShareIsFoundOut() {
         String classPath = StandIns.classPath(BrokenCounters.OwnOpinion.class, scratch);
@@ -98,7 +86,6 @@ class BrokenOnesTest {
         assertThat(result.reasons()).anyMatch(reason -> reason.contains("states differ"));
     }
 
-    @Tag("nightly")
     @Test
     void stateThatNoSnapshotHoldsIsFoundOut() {
         String classPath = StandIns.classPath(BrokenCounters.OutsideTheState.class, scratch);
@@ -109,7 +96,6 @@ class BrokenOnesTest {
                 .run(ClusterWorkloads.named("counter")));
     }
 
-    @Tag("nightly")
     @Test
     void unsyncedWritesAreFoundOutWhenThePowerGoes() {
         Assumptions.assumeTrue(

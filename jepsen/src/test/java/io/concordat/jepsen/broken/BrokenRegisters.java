@@ -22,9 +22,9 @@ final class BrokenRegisters {
     public static final class BlindSet extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(new RegisterService()) {
+            return new BrokenMachine(new RegisterService()) {
                 @Override
-                Bytes bend(Command command) {
+                Bytes execute(Command command) {
                     String blind = command.bytes().toUtf8().replaceFirst("cas (\\S+) \\S+", "write $1");
                     return inner.apply(with(Bytes.utf8(blind), command));
                 }
@@ -36,9 +36,9 @@ final class BrokenRegisters {
     public static final class RefusedSet extends Provider {
         @Override
         public StateMachine create(Limits limits) {
-            return new Bent(new RegisterService()) {
+            return new BrokenMachine(new RegisterService()) {
                 @Override
-                Bytes bend(Command command) {
+                Bytes execute(Command command) {
                     String unfit = command.bytes().toUtf8().replaceFirst("cas (\\S+) \\S+", "cas $1 99");
                     return inner.apply(with(Bytes.utf8(unfit), command));
                 }

@@ -7,13 +7,13 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 
-/** A state machine that is right but for what its subclass bends. */
-class Bent implements StateMachine {
+/** A state machine that is correct except where its subclass overrides it. */
+class BrokenMachine implements StateMachine {
     final StateMachine inner;
     /** How many commands were applied: what goes wrong goes wrong every so often. */
     int applied;
 
-    Bent(StateMachine inner) {
+    BrokenMachine(StateMachine inner) {
         this.inner = inner;
     }
 
@@ -21,14 +21,14 @@ class Bent implements StateMachine {
         return applied % n == 0;
     }
 
-    Bytes bend(Command command) {
+    Bytes execute(Command command) {
         return inner.apply(command);
     }
 
     @Override
     public final Bytes apply(Command command) {
         applied++;
-        return bend(command);
+        return execute(command);
     }
 
     @Override
