@@ -52,6 +52,12 @@
       <scope>compile</scope>
       <optional>true</optional>
     </dependency>
+    <!-- Without it the logs of the tests' nodes are empty. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.clojure</groupId>
       <artifactId>clojure</artifactId>

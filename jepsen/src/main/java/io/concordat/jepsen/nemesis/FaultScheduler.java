@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class FaultScheduler {
     private static final Duration RETRY = Duration.ofMillis(350);
 
+    /** A fault that leaves a quorum lasts until an operation was answered during it, but at most this long. */
+    private static final Duration LONGEST_WITHOUT_ANSWER = Duration.ofSeconds(15);
+
     private final NemesisContext context;
     private final Listener listener;
     private final List<Timer> timers = new ArrayList<>();
@@ -49,16 +52,40 @@ public final class FaultScheduler {
         }
     }
 
+    /**
+     * One fault of a run. Times are those of {@link Listener#now}. Injection and healing can take seconds, and only
+     * between them is the fault certainly in effect.
+     *
+     * @param nemesis its name
+     * @param target what it struck
+     * @param from the start of the injection
+     * @param injected the end of the injection
+     * @param healing the start of the healing; equal to {@code injected} for a fault without duration
+     * @param to the end of the healing
+     * @param signs how often it showed elsewhere than in the clients' results
+     * @param quorum whether enough nodes served clients all the time
+     */
+    public record FaultSpan(
+            String nemesis,
+            String target,
+            long from,
+            long injected,
+            long healing,
+            long to,
+            int signs,
+            boolean quorum) {}
+
     /** Called on the scheduler's thread. */
     public interface Listener {
+        /** Nanoseconds since the run began. */
+        long now();
+
+        /** Whether an operation that began at {@code nanos} or later was answered. */
+        boolean answeredSince(long nanos);
+
         void struck(String nemesis, String target);
 
-        /**
-         * @param began by {@link System#nanoTime}
-         * @param signs how often the fault showed elsewhere than in the clients' results
-         * @param quorum whether enough nodes served clients all the time
-         */
-        void healed(String nemesis, String target, long began, int signs, boolean quorum);
+        void healed(FaultSpan fault);
     }
 
     /** One kind of fault, when its next change is due, and the fault that is active. */
@@ -67,8 +94,10 @@ public final class FaultScheduler {
         private final Random random;
         private long next;
         private long began;
+        private long injected;
         private boolean quorum;
         private boolean struck;
+        private boolean healed;
         private @Nullable Fault active;
 
         Timer(Selection selection, Random random) {
@@ -104,6 +133,7 @@ public final class FaultScheduler {
         intervals = Intervals.of(time);
         try {
             atRandom(System.nanoTime() + time.toNanos());
+            awaitAnswers();
             healAll();
             for (Timer timer : timers) {
                 if (timer.selection.named() && !timer.struck) {
@@ -144,7 +174,23 @@ public final class FaultScheduler {
             change(timer);
         }
         stop.await(timer.next - System.nanoTime(), TimeUnit.NANOSECONDS);
+        awaitAnswers();
         heal(timer);
+    }
+
+    private void awaitAnswers() throws InterruptedException {
+        while (failure == null && timers.stream().anyMatch(this::needsAnswer)) {
+            if (stop.await(RETRY.toNanos(), TimeUnit.NANOSECONDS)) {
+                return;
+            }
+        }
+    }
+
+    private boolean needsAnswer(Timer timer) {
+        return timer.active != null
+                && timer.quorum
+                && !listener.answeredSince(timer.injected)
+                && listener.now() - timer.injected < LONGEST_WITHOUT_ANSWER.toNanos();
     }
 
     private void healAll() throws InterruptedException {
@@ -159,14 +205,20 @@ public final class FaultScheduler {
     }
 
     private void change(Timer timer) throws InterruptedException {
+        if (needsAnswer(timer)) {
+            timer.schedule(RETRY, RETRY);
+            return;
+        }
         if (timer.active != null) {
             heal(timer);
             timer.schedule(intervals.shortestPause, intervals.longestPause);
             return;
         }
         Nemesis nemesis = timer.selection.nemesis();
-        timer.began = System.nanoTime();
-        context.targetGiven(!timer.selection.target().isEmpty());
+        timer.began = listener.now();
+        context.nextFault(
+                !timer.selection.target().isEmpty(),
+                timers.stream().allMatch(each -> each.healed || !each.selection.named()));
         try {
             timer.active = nemesis.injection()
                     .inject(context, timer.selection.draw(timer.random))
@@ -180,6 +232,7 @@ public final class FaultScheduler {
             timer.next = System.nanoTime() + RETRY.toNanos();
             return;
         }
+        timer.injected = listener.now();
         timer.struck = true;
         timer.quorum = context.hasQuorum();
         listener.struck(nemesis.name(), fault.target());
@@ -197,12 +250,16 @@ public final class FaultScheduler {
             return;
         }
         timer.active = null;
+        timer.healed = true;
+        long healing = fault.momentary() ? timer.injected : listener.now();
         String name = timer.selection.nemesis().name();
         try {
             fault.healing().heal();
         } catch (IOException e) {
             failure = name + " of " + fault.target() + ": " + e.getMessage();
         }
-        listener.healed(name, fault.target(), timer.began, fault.signs().getAsInt(), timer.quorum);
+        int signs = fault.signs().getAsInt();
+        listener.healed(new FaultSpan(
+                name, fault.target(), timer.began, timer.injected, healing, listener.now(), signs, timer.quorum));
     }
 }

@@ -39,6 +39,7 @@ public final class NemesisContext {
     private boolean mayStopAll;
 
     private boolean targetGiven;
+    private boolean allHadATurn;
 
     private @Nullable Integer byzantine;
 
@@ -130,11 +131,15 @@ public final class NemesisContext {
     }
 
     /**
-     * Whether a quorum remains without {@code more} and all nodes that are down or cut off. One fault in four may
-     * exceed that, and each whose target the user gave: then the cluster stops, and must recover later.
+     * Whether a quorum remains without {@code more} and all nodes that are down or cut off. A target that the user
+     * gave may exceed that when it strikes alone. So may one fault in four, after each has had a turn: then the cluster
+     * stops, and must recover later.
      */
     private boolean mayLose(List<Integer> more) {
-        boolean may = targetGiven || mayStopAll || spareNodes() == 0 || away(more) <= spareNodes();
+        boolean may = away(more) <= spareNodes()
+                || spareNodes() == 0
+                || (targetGiven && away(List.of()) == 0)
+                || (mayStopAll && allHadATurn);
         if (may && !more.isEmpty()) {
             mayStopAll = random.nextInt(4) == 0;
         }
@@ -152,9 +157,13 @@ public final class NemesisContext {
         return (nodes().size() - 1) / (cluster.facts().protocol().equals("pbft") ? 3 : 2);
     }
 
-    /** Whether the user gave the target of the next fault; else it was drawn. */
-    void targetGiven(boolean given) {
-        targetGiven = given;
+    /**
+     * @param targetGiven whether the user gave its target; else it was drawn
+     * @param allHadATurn whether every fault that the user named has struck and was healed
+     */
+    void nextFault(boolean targetGiven, boolean allHadATurn) {
+        this.targetGiven = targetGiven;
+        this.allHadATurn = allHadATurn;
     }
 
     /** Whether enough nodes run and reach each other to serve clients. */

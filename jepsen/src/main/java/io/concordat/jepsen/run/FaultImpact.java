@@ -1,6 +1,7 @@
 package io.concordat.jepsen.run;
 
 import io.concordat.jepsen.history.HistoryEvent;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,29 +26,6 @@ public final class FaultImpact {
     private static final long MIN_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private FaultImpact() {}
-
-    /**
-     * One fault of a run.
-     *
-     * @param nemesis its name
-     * @param target what it struck, as text
-     * @param from nanoseconds since the run began
-     * @param to when it was healed
-     * @param signs how often it showed elsewhere than in the clients' results
-     * @param quorum whether enough nodes served clients all the time
-     */
-    public record FaultSpan(String nemesis, String target, long from, long to, int signs, boolean quorum) {
-        private boolean affects(Call call) {
-            return call.to() >= from && call.from() <= to + AFTERMATH_NANOS;
-        }
-
-        /** Whether the operation began and was answered during the fault; shortly after it for one without length. */
-        private boolean answers(Call call) {
-            return call.end() == HistoryEvent.Type.OK
-                    && call.from() >= from
-                    && call.to() <= Math.max(to, from + AFTERMATH_NANOS);
-        }
-    }
 
     /**
      * The effect of all faults of one kind.
@@ -92,6 +70,16 @@ public final class FaultImpact {
             return to - from();
         }
 
+        boolean affectedBy(FaultSpan fault) {
+            return to >= fault.from() && from() <= fault.to() + AFTERMATH_NANOS;
+        }
+
+        /** Whether it began and was answered during the fault, or shortly after a fault without duration. */
+        boolean answeredDuring(FaultSpan fault) {
+            long until = fault.healing() + (fault.healing() == fault.injected() ? AFTERMATH_NANOS : 0);
+            return end() == HistoryEvent.Type.OK && from() >= fault.injected() && to <= until;
+        }
+
         HistoryEvent.Type end() {
             return completion == null ? HistoryEvent.Type.INFO : completion.type();
         }
@@ -118,7 +106,7 @@ public final class FaultImpact {
     /** By nemesis; one that never struck has zeros if it is among {@code names}. */
     static Map<String, Count> counts(List<String> names, List<Call> calls, List<FaultSpan> faults) {
         List<Call> calm = calls.stream()
-                .filter(call -> faults.stream().noneMatch(f -> f.affects(call)))
+                .filter(call -> faults.stream().noneMatch(call::affectedBy))
                 .toList();
         long slow = slowNanos(calm);
         // What fails without faults too, such as a compare-and-set, is an answer.
@@ -133,7 +121,7 @@ public final class FaultImpact {
             int failed = 0;
             int late = 0;
             for (Call call : calls) {
-                if (own.stream().noneMatch(f -> f.affects(call))) {
+                if (own.stream().noneMatch(call::affectedBy)) {
                     continue;
                 }
                 if (call.end() == HistoryEvent.Type.INFO
@@ -145,14 +133,14 @@ public final class FaultImpact {
                 }
             }
             int signs = own.stream()
-                    .filter(f -> calls.stream().anyMatch(f::affects))
+                    .filter(f -> calls.stream().anyMatch(call -> call.affectedBy(f)))
                     .mapToInt(FaultSpan::signs)
                     .sum();
             int answered = (int) calls.stream()
-                    .filter(c -> own.stream().anyMatch(f -> f.answers(c)))
+                    .filter(c -> own.stream().anyMatch(c::answeredDuring))
                     .count();
             int silent = (int) own.stream()
-                    .filter(f -> f.quorum() && calls.stream().noneMatch(f::answers))
+                    .filter(f -> f.quorum() && calls.stream().noneMatch(call -> call.answeredDuring(f)))
                     .count();
             counts.put(name, new Count(own.size(), failed, late, signs, answered, silent));
         }

@@ -5,7 +5,7 @@ import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.history.HistoryWriter;
-import io.concordat.jepsen.run.FaultImpact.FaultSpan;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.node.Json;
 import io.concordat.storage.DurableFiles;
 import java.io.BufferedWriter;

@@ -1,10 +1,11 @@
 package io.concordat.jepsen.run;
 
 import io.concordat.jepsen.history.HistoryEvent;
-import io.concordat.jepsen.run.FaultImpact.FaultSpan;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.jepsen.workload.OperationRecorder;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,19 +18,29 @@ final class RunLog implements OperationRecorder.Log {
     private final List<String> defects = new ArrayList<>();
     private final TreeMap<String, Integer> clientErrors = new TreeMap<>();
 
-    /** Converts a moment of {@link System#nanoTime}. */
-    long sinceStart(long nanoTime) {
-        return nanoTime - origin;
-    }
+    /** By process: when its last operation began. */
+    private final Map<Long, Long> invoked = new HashMap<>();
+
+    private long newestAnswered = -1;
 
     @Override
     public long now() {
-        return sinceStart(System.nanoTime());
+        return System.nanoTime() - origin;
     }
 
     @Override
     public synchronized void event(HistoryEvent event) {
         events.add(event);
+        if (event.type() == HistoryEvent.Type.INVOKE) {
+            invoked.put(event.process(), event.nanos());
+        } else if (event.type() == HistoryEvent.Type.OK) {
+            newestAnswered = Math.max(newestAnswered, invoked.getOrDefault(event.process(), -1L));
+        }
+    }
+
+    /** Whether an operation that began at {@code nanos} or later was answered. */
+    synchronized boolean answeredSince(long nanos) {
+        return newestAnswered >= nanos;
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.Window;
 import io.concordat.jepsen.history.HistoryEvent;
-import io.concordat.jepsen.run.FaultImpact.FaultSpan;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +82,7 @@ public record RunResult(
         signs.values().removeIf(count -> count == 0);
         line.put("signs", signs);
         line.put("answered", byNemesis(FaultImpact.Count::answered));
+        line.put("faultsWithQuorum", faults.stream().filter(FaultSpan::quorum).count());
         line.put(
                 "faultsWithoutAnswer",
                 counts.values().stream().mapToInt(FaultImpact.Count::silent).sum());

@@ -15,11 +15,11 @@ import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.nemesis.FaultScheduler;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.jepsen.nemesis.FaultTools;
 import io.concordat.jepsen.nemesis.FaultTools.Tool;
 import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import io.concordat.jepsen.nemesis.NemesisContext;
-import io.concordat.jepsen.run.FaultImpact.FaultSpan;
 import io.concordat.jepsen.workload.ClusterWorkload;
 import io.concordat.jepsen.workload.OperationRecorder;
 import java.io.IOException;
@@ -205,9 +205,19 @@ public final class TestRun {
             }
 
             @Override
-            public void healed(String nemesis, String target, long began, int signs, boolean quorum) {
-                log.fault(new FaultSpan(nemesis, target, log.sinceStart(began), log.now(), signs, quorum));
-                listener.fault(nemesis + " " + target + " is over");
+            public void healed(FaultSpan fault) {
+                log.fault(fault);
+                listener.fault(fault.nemesis() + " " + fault.target() + " is over");
+            }
+
+            @Override
+            public long now() {
+                return log.now();
+            }
+
+            @Override
+            public boolean answeredSince(long nanos) {
+                return log.answeredSince(nanos);
             }
         };
     }

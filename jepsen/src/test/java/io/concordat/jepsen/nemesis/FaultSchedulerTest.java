@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.TestedCluster;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import io.concordat.jepsen.nemesis.Nemesis.Fault;
 import java.io.IOException;
@@ -31,6 +32,22 @@ class FaultSchedulerTest {
     /** By nemesis: how long its first fault lasted. */
     private final Map<String, Duration> lasted = new TreeMap<>();
 
+    private final Map<String, FaultSpan> first = new TreeMap<>();
+    private Duration outage = Duration.ZERO;
+
+    @Test
+    void J2_aFaultWithAQuorumLastsUntilAnOperationIsAnswered() throws IOException, InterruptedException {
+        outage = TIME;
+        run(true, taking("kill"));
+        assertThat(lasted.get("kill")).isGreaterThanOrEqualTo(outage);
+    }
+
+    @Test
+    void J2_eachNamedFaultHasItsFirstTurnWithAQuorum() throws IOException, InterruptedException {
+        run(true, taking("kill"), taking("pause"));
+        assertThat(first.values()).hasSize(2).allMatch(FaultSpan::quorum);
+    }
+
     /** Faults share one thread: on a slow machine the start of a node can take the rest of a short run. */
     @Test
     void aNamedFaultStrikesAlthoughAnotherOneTookTheWholeTime() throws IOException, InterruptedException {
@@ -55,6 +72,13 @@ class FaultSchedulerTest {
         assertThat(lasted).hasSize(1);
     }
 
+    private static Nemesis taking(String name) {
+        return Nemesis.of(name, "", (context, target) -> {
+            List<Integer> nodes = context.take(target);
+            return nodes.isEmpty() ? Optional.empty() : Optional.of(new Fault(name, () -> context.release(nodes)));
+        });
+    }
+
     private static Nemesis slow(String name) {
         return Nemesis.of(name, "", (context, target) -> {
             TimeUnit.NANOSECONDS.sleep(TIME.toNanos());
@@ -66,23 +90,30 @@ class FaultSchedulerTest {
         TestedCluster.Layout layout = new TestedCluster.Layout(
                 "raft", 3, 20_000, 0, 1, "", Map.of(), TestedCluster.Addresses.LOOPBACK, LinkConditions.GOOD);
         FaultScheduler.Listener listener = new FaultScheduler.Listener() {
-            private final Map<String, Long> struck = new TreeMap<>();
-
             @Override
-            public void struck(String nemesis, String target) {
-                struck.put(nemesis, System.nanoTime());
+            public long now() {
+                return System.nanoTime();
             }
 
             @Override
-            public void healed(String nemesis, String target, long began, int signs, boolean quorum) {
-                lasted.putIfAbsent(nemesis, Duration.ofNanos(System.nanoTime() - struck.get(nemesis)));
+            public boolean answeredSince(long nanos) {
+                return now() - nanos >= outage.toNanos();
+            }
+
+            @Override
+            public void struck(String nemesis, String target) {}
+
+            @Override
+            public void healed(FaultSpan fault) {
+                first.putIfAbsent(fault.nemesis(), fault);
+                lasted.putIfAbsent(fault.nemesis(), Duration.ofNanos(fault.healing() - fault.injected()));
             }
         };
         try (TestedCluster cluster = TestedCluster.make(directory.resolve("cluster"), layout, (node, process) -> {});
                 FaultTools tools = new FaultTools(directory, Set.of(), 3, 20_000)) {
             NemesisContext context = new NemesisContext(cluster, new Random(1), tools, new NoClients());
             List<Selection> chosen = Arrays.stream(nemeses)
-                    .map(nemesis -> new Selection(nemesis, "", named))
+                    .map(nemesis -> new Selection(nemesis, "one", named))
                     .toList();
             new FaultScheduler(context, chosen, 1, listener).run(TIME);
         }

@@ -3,7 +3,7 @@ package io.concordat.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.jepsen.history.HistoryEvent;
-import io.concordat.jepsen.run.FaultImpact.FaultSpan;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +24,11 @@ class FaultImpactTest {
         return FaultImpact.counts(List.of("kill", "pause"), FaultImpact.calls(history, 100_000 * MS), List.of(faults));
     }
 
+    private static FaultSpan fault(String name, long fromMillis, long toMillis, int signs, boolean quorum) {
+        return new FaultSpan(
+                name, "node-1", fromMillis * MS, fromMillis * MS, toMillis * MS, toMillis * MS, signs, quorum);
+    }
+
     private void calm() {
         for (int i = 0; i < 200; i++) {
             operation(i * 10, i * 10 + 2, HistoryEvent.Type.OK);
@@ -36,8 +41,7 @@ class FaultImpactTest {
         operation(10_000, 10_500, HistoryEvent.Type.OK);
         operation(10_600, 10_700, HistoryEvent.Type.FAIL);
         operation(10_800, 10_802, HistoryEvent.Type.OK);
-        FaultImpact.Count kill = counts(new FaultSpan("kill", "node-1", 10_000 * MS, 11_000 * MS, 0, true))
-                .get("kill");
+        FaultImpact.Count kill = counts(fault("kill", 10_000, 11_000, 0, true)).get("kill");
         assertThat(kill).isEqualTo(new FaultImpact.Count(1, 1, 1, 0, 2, 0));
     }
 
@@ -46,9 +50,7 @@ class FaultImpactTest {
         calm();
         operation(11_500, 11_900, HistoryEvent.Type.INFO);
         operation(14_000, 14_900, HistoryEvent.Type.INFO);
-        assertThat(counts(new FaultSpan("kill", "node-1", 10_000 * MS, 10_001 * MS, 0, true))
-                        .get("kill")
-                        .failed())
+        assertThat(counts(fault("kill", 10_000, 10_001, 0, true)).get("kill").failed())
                 .isEqualTo(1);
     }
 
@@ -62,9 +64,9 @@ class FaultImpactTest {
     @Test
     void signsCountIfOperationsWereInFlight() {
         calm();
-        FaultSpan unseen = new FaultSpan("kill", "node-1", 50_000 * MS, 51_000 * MS, 7, true);
+        FaultSpan unseen = fault("kill", 50_000, 51_000, 7, true);
         assertThat(counts(unseen).get("kill").tested()).isFalse();
-        FaultSpan noticed = new FaultSpan("kill", "node-1", 1_000 * MS, 1_500 * MS, 7, true);
+        FaultSpan noticed = fault("kill", 1_000, 1_500, 7, true);
         assertThat(counts(noticed).get("kill").tested()).isTrue();
     }
 
@@ -75,8 +77,7 @@ class FaultImpactTest {
         operation(10_000, 10_002, HistoryEvent.Type.FAIL);
         operation(10_100, 10_700, HistoryEvent.Type.FAIL);
         operation(10_800, 10_900, HistoryEvent.Type.INFO);
-        FaultImpact.Count kill = counts(new FaultSpan("kill", "node-1", 10_000 * MS, 11_000 * MS, 0, true))
-                .get("kill");
+        FaultImpact.Count kill = counts(fault("kill", 10_000, 11_000, 0, true)).get("kill");
         assertThat(kill).isEqualTo(new FaultImpact.Count(1, 1, 1, 0, 0, 1));
     }
 
@@ -84,11 +85,11 @@ class FaultImpactTest {
     void J2_aFaultWithoutAnyAnswerIsUntestedUnlessItStopsEverything() {
         calm();
         operation(10_000, 14_000, HistoryEvent.Type.INFO);
-        FaultSpan withQuorum = new FaultSpan("kill", "node-1", 10_000 * MS, 15_000 * MS, 0, true);
+        FaultSpan withQuorum = fault("kill", 10_000, 15_000, 0, true);
         assertThat(counts(withQuorum).get("kill")).isEqualTo(new FaultImpact.Count(1, 1, 0, 0, 0, 1));
         assertThat(counts(withQuorum).get("kill").tested()).isFalse();
         assertThat(counts(withQuorum).get("kill").whyUndecided("kill")).isPresent();
-        FaultSpan ofAll = new FaultSpan("kill", "all", 10_000 * MS, 15_000 * MS, 0, false);
+        FaultSpan ofAll = fault("kill", 10_000, 15_000, 0, false);
         assertThat(counts(ofAll).get("kill").tested()).isTrue();
         assertThat(counts(ofAll).get("kill").whyUndecided("kill")).isEmpty();
         operation(14_100, 14_200, HistoryEvent.Type.OK);
@@ -97,8 +98,8 @@ class FaultImpactTest {
 
     @Test
     void timeUnderFaultsIsMeasuredAndSilenceCountsOnlyWithAQuorum() {
-        FaultSpan first = new FaultSpan("kill", "node-1", 1_000 * MS, 3_000 * MS, 0, true);
-        FaultSpan overlapping = new FaultSpan("pause", "node-2", 2_000 * MS, 4_000 * MS, 0, false);
+        FaultSpan first = fault("kill", 1_000, 3_000, 0, true);
+        FaultSpan overlapping = fault("pause", 2_000, 4_000, 0, false);
         assertThat(FaultImpact.nanosUnderFaults(List.of(overlapping, first))).isEqualTo(3_000 * MS);
         operation(0, 900, HistoryEvent.Type.OK);
         operation(1_000, 1_800, HistoryEvent.Type.OK);
@@ -107,5 +108,15 @@ class FaultImpactTest {
         assertThat(FaultImpact.longestSilence(calls, List.of(first))).isEqualTo(7_200 * MS);
         assertThat(FaultImpact.longestSilence(calls, List.of(first, overlapping)))
                 .isEqualTo(900 * MS);
+    }
+
+    @Test
+    void J2_answersDuringInjectionAndHealingDoNotCount() {
+        FaultSpan kill = new FaultSpan("kill", "node-1", 1_000 * MS, 1_100 * MS, 2_000 * MS, 4_000 * MS, 0, true);
+        operation(1_010, 1_020, HistoryEvent.Type.OK);
+        operation(2_900, 2_910, HistoryEvent.Type.OK);
+
+        assertThat(counts(kill).get("kill").answered()).isZero();
+        assertThat(counts(kill).get("kill").whyUndecided("kill")).isPresent();
     }
 }

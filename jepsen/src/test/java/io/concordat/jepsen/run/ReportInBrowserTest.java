@@ -12,8 +12,8 @@ import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.HistoryEvent;
 import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.nemesis.FaultScheduler.FaultSpan;
 import io.concordat.jepsen.nemesis.Nemeses;
-import io.concordat.jepsen.run.FaultImpact.FaultSpan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,7 +112,7 @@ class ReportInBrowserTest {
                 judgement,
                 Window.find(judgement.decisive().problem(), budget).orElseThrow(),
                 Map.of(1, "ab", 2, "ab"),
-                List.of(new FaultSpan("kill", "node-1", 10 * MS, 25 * MS, 0, true)),
+                List.of(new FaultSpan("kill", "node-1", 10 * MS, 10 * MS, 25 * MS, 25 * MS, 0, true)),
                 Map.of("kill", new FaultImpact.Count(1, 0, 1, 0, 1, 0)),
                 Map.of("read failed: NO_QUORUM", 2),
                 5);

@@ -49,6 +49,8 @@ class ShortRunTest {
             value = {
                 "counter kill:leader,partition:leader kill:leader,partition",
                 "lock pause,transfer,client-pause byzantine,client-pause",
+                "shared-lock kill,client-crash partition,client-pause",
+                "permits partition,client-pause kill,client-crash",
                 "register restart,reset,snapshot pause:leader,reset,snapshot"
             })
     void areLinearizable(String workload, String onRaft, String onPbft) throws IOException {
@@ -70,6 +72,7 @@ class ShortRunTest {
                     .as("answered operations")
                     .isGreaterThan(MIN_ANSWERED);
             assertThat(result.counts().values())
+                    .allMatch(count -> count.answered() > 0)
                     .anyMatch(count -> count.fired() > 0 && count.answered() > MIN_ANSWERED / 10);
             leavesEverythingBehind(result);
         }
