@@ -13,6 +13,7 @@ import io.concordat.transport.Transport.PeerHello.SignedStart;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -46,6 +47,8 @@ record Hello(
     private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
     private static final Pattern VALUE = Pattern.compile("[ -~]{0,64}");
+    private static final Set<String> OF_THE_BUILD = Set.of(NettyTransport.ENGINE, NettyTransport.MACHINES);
+
     static final PeerHello NO_FACTS = new PeerHello(SignedStart.NONE, SignedStart.NONE);
 
     Frame toFrame() {
@@ -108,8 +111,8 @@ record Hello(
         // Nodes must agree exactly. A client may omit the configuration, and gains nothing by that.
         boolean silentClient = role != ConnectionRole.PEER && configuration.isEmpty();
         boolean betweenNodes = role == ConnectionRole.PEER && toNode != 0;
-        SortedMap<String, String> theirs = betweenNodes ? configuration : withoutMachines(configuration);
-        SortedMap<String, String> ours = betweenNodes ? ourConfiguration : withoutMachines(ourConfiguration);
+        SortedMap<String, String> theirs = betweenNodes ? configuration : forClients(configuration);
+        SortedMap<String, String> ours = betweenNodes ? ourConfiguration : forClients(ourConfiguration);
         if (!silentClient && !theirs.equals(ours)) {
             return new RejectReason(ErrorCode.WRONG_CONFIGURATION, difference(theirs, ours));
         }
@@ -117,9 +120,9 @@ record Hello(
     }
 
     /** The part of the configuration that clients have, too. */
-    private static SortedMap<String, String> withoutMachines(SortedMap<String, String> configuration) {
+    private static SortedMap<String, String> forClients(SortedMap<String, String> configuration) {
         TreeMap<String, String> known = new TreeMap<>(configuration);
-        known.remove(NettyTransport.MACHINES);
+        known.keySet().removeAll(OF_THE_BUILD);
         return known;
     }
 
@@ -131,7 +134,7 @@ record Hello(
                 .filter(k -> !Objects.equals(ours.get(k), theirs.get(k)))
                 .findFirst()
                 .orElseThrow();
-        String where = key.equals(NettyTransport.MACHINES) ? "" : " in cluster.toml";
+        String where = OF_THE_BUILD.contains(key) ? "" : " in cluster.toml";
         return key + " differs" + where + ": " + ours.getOrDefault(key, "the default") + " at node " + toNode + ", "
                 + theirs.getOrDefault(key, "the default") + " at " + (node == 0 ? "the client" : "node " + node);
     }

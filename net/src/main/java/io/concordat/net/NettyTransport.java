@@ -68,7 +68,10 @@ public final class NettyTransport implements Transport {
 
     private boolean closed;
 
-    /** The agreed key that only nodes compare: the versions of their state machines. */
+    /** An agreed key that only nodes compare: the revision of the rules by which they execute a log. */
+    public static final String ENGINE = "engine-revision";
+
+    /** An agreed key that only nodes compare: the versions of their state machines. */
     public static final String MACHINES = "state-machine";
 
     /**

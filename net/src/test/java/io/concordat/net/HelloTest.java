@@ -22,6 +22,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HelloTest {
     private static final Bytes CLUSTER = TestCluster.CLUSTER;
@@ -65,16 +67,17 @@ class HelloTest {
         assertThatThrownBy(() -> mismatch(full.toBuilder().setRole(-1))).isInstanceOf(MalformedException.class);
     }
 
-    @Test
-    void F01_nodesWithOtherStateMachinesRefuseEachOther() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {NettyTransport.MACHINES, NettyTransport.ENGINE})
+    void F01_nodesThatExecuteALogDifferentlyRefuseEachOther(String key) throws Exception {
         TreeMap<String, String> next = new TreeMap<>(AGREED);
-        next.put(NettyTransport.MACHINES, "ledger 2");
+        next.put(key, "2");
         HelloWire.Hello.Builder old = HelloWire.Hello.parseFrom(
                         FULL.toFrame().header().toArray())
                 .toBuilder()
-                .putConfiguration(NettyTransport.MACHINES, "ledger 1");
+                .putConfiguration(key, "1");
         assertThat(Hello.decode(frame(old)).mismatch(CLUSTER, next))
-                .hasToString("WRONG_CONFIGURATION: state-machine differs: ledger 2 at node 4, ledger 1 at node 3");
+                .hasToString("WRONG_CONFIGURATION: " + key + " differs: 2 at node 4, 1 at node 3");
         assertThat(Hello.decode(frame(old.setToNode(0))).mismatch(CLUSTER, AGREED))
                 .as("a node answers a client, which does not know the versions")
                 .isNull();

@@ -11,6 +11,7 @@ import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -258,6 +259,7 @@ public final class RunningNode extends HostedNode {
         PinnedTrust trust = new PinnedTrust(members, new TreeSet<>(cluster.clients()), new TreeSet<>(cluster.admins()));
         Security security = cluster.tls() ? Security.tls(key, trust) : Security.insecure(key.publicKey());
         SortedMap<String, String> agreed = cluster.agreed();
+        agreed.put(NettyTransport.ENGINE, ExecutionRules.REVISION);
         agreed.put(NettyTransport.MACHINES, StateMachines.versions(groups));
         String listen = own.settings().text("listen", entry.host());
         return new NettyTransport.Config(

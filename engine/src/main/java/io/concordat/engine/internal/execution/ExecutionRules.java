@@ -16,7 +16,7 @@ public record ExecutionRules(SortedMap<String, String> values) {
     private static final String MACHINE = "state machine";
 
     /** Raise it with every change of the engine after which one log gives other results. */
-    private static final String REVISION = "2";
+    public static final String REVISION = "2";
 
     /** {@code machine}: {@link io.concordat.api.StateMachine#version}. */
     public static ExecutionRules of(Limits limits, Settings settings, String machine) {
