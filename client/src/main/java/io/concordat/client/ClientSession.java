@@ -359,7 +359,8 @@ public final class ClientSession {
         control.tick(now);
         ErrorCode late = control.late(now);
         if (late != null) {
-            end(new Outcome.Refused((late == ErrorCode.NO_QUORUM ? lastRefusal : late).name(), "no answer in time"));
+            end(new Outcome.Refused(
+                    (lastRefusal == ErrorCode.NO_QUORUM ? late : lastRefusal).name(), "no answer in time"));
             return;
         }
         if (window.earliestDeadline() <= now) {

@@ -43,6 +43,15 @@ class SessionControlTest {
     }
 
     @Test
+    void openingFailsWithTheLastRefusalWhileARetryIsInFlight() {
+        nodes.opens = false;
+        CompletableFuture<ClientSession> opened = world.client.openSession(ClientFixture.TTL, Duration.ofSeconds(1));
+        world.settle();
+        nodes.refuse(nodes.next(), "NO_SPACE", 0, true);
+        assertCode(opened, Duration.ofSeconds(1), "NO_SPACE");
+    }
+
+    @Test
     void openingFailsAtOnceWhenAllNodesRejectTheClient() {
         nodes.rejection = "WRONG_CLUSTER";
         assertCode(
