@@ -7,6 +7,7 @@ import io.concordat.cli.Output;
 import io.concordat.client.Administration;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.services.Services;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -84,13 +85,18 @@ public final class AdminCommands {
                     return;
                 }
                 TreeMap<Integer, CompletableFuture<Long>> asked = new TreeMap<>();
-                connection
-                        .client()
-                        .nodes()
-                        .forEach(node -> asked.put(node, administration.saveSnapshot(node, target.timeout())));
+                for (int node : connection.client().nodes()) {
+                    // A follower answers a read, even of no service, after it has executed all acknowledged commands.
+                    asked.put(
+                            node,
+                            connection
+                                    .client()
+                                    .query(Services.prefix("health"), node, target.timeout())
+                                    .thenCompose(read -> administration.saveSnapshot(node, target.timeout())));
+                }
                 List<Map<String, Object>> rows = new ArrayList<>();
-                asked.forEach((node, index) ->
-                        rows.add(Json.object("index", ClientOptions.await(index, target.timeout()), "node", node)));
+                asked.forEach((node, index) -> rows.add(Json.object(
+                        "index", ClientOptions.await(index, target.timeout().multipliedBy(2)), "node", node)));
                 output.list(rows);
             });
         }

@@ -83,6 +83,21 @@ class SettingsChangeTest {
         }
     }
 
+    /** A follower receives the commit index with the next heartbeat, which is late here. */
+    @Test
+    void theSnapshotsOfAllNodesHoldEveryAcknowledgedCommand() throws Exception {
+        try (TestCluster cluster = new TestCluster(home.resolve("late"), 3, "--set", "raft.election-timeout=2s")) {
+            for (int round = 0; round < 3; round++) {
+                cluster.json("counter add everywhere --timeout 20s").exits(0);
+                List<Map<String, Object>> saved = cluster.json("snapshot save --all --timeout 20s")
+                        .exits(0)
+                        .objects();
+                assertThat(saved.stream().map(node -> node.get("index")).distinct())
+                        .hasSize(1);
+            }
+        }
+    }
+
     private static ClusterStatus.Answer answer(int node, long index, String state) {
         StatusReply status = StatusReply.newBuilder()
                 .setNode(node)
