@@ -72,6 +72,8 @@
     <test.jvm.speed>-XX:TieredStopAtLevel=1</test.jvm.speed>
     <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and nothing else. -->
     <test.groups />
+    <!-- Error Prone's errors and NullAway fail every build. Its warnings fail none and take a minute, so they are nightly. -->
+    <main.source.checks>-XepDisableAllWarnings</main.source.checks>
     <test.source.checks>-XepDisableAllWarnings -Xep:NullAway:OFF</test.source.checks>
     <test.excluded.groups>nightly</test.excluded.groups>
   </properties>
@@ -322,7 +324,7 @@
           <compilerArgs>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF</arg>
+            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire ${main.source.checks}</arg>
             <arg>-parameters</arg>
           </compilerArgs>
           <annotationProcessorPaths>
@@ -436,6 +438,7 @@
       <properties>
         <test.groups>nightly</test.groups>
         <test.jvm.speed />
+        <main.source.checks>-Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF</main.source.checks>
         <test.source.checks>-Xep:NullAway:OFF</test.source.checks>
         <test.excluded.groups />
       </properties>
