@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -238,7 +239,19 @@ class ThreadRuntimeTest {
 
     @Test
     void timersRunInOrderUnlessCancelled() throws Exception {
-        Loop loop = runtime.newLoop("timers");
+        AtomicLong now = new AtomicLong();
+        Clock manual = new Clock() {
+            @Override
+            public long monotonicNanos() {
+                return now.get();
+            }
+
+            @Override
+            public long wallMillis() {
+                return 0;
+            }
+        };
+        ThreadLoop loop = new ThreadLoop("timers", manual, failures::add, false);
         List<String> ran = Collections.synchronizedList(new ArrayList<>());
         CountDownLatch done = new CountDownLatch(1);
         loop.schedule(30_000_000, () -> {
@@ -247,7 +260,9 @@ class ThreadRuntimeTest {
         });
         loop.schedule(10_000_000, () -> ran.add("early"));
         loop.schedule(20_000_000, () -> ran.add("cancelled")).cancel();
+        loop.execute(() -> now.set(30_000_000));
         assertThat(done.await(5, TimeUnit.SECONDS)).isTrue();
+        loop.close();
         assertThat(ran).containsExactly("early", "late");
     }
 

@@ -15,12 +15,16 @@ public final class PortAllocator {
     private static final int HIGHEST = 32_000;
     private static final int TRIES = 200;
 
+    /** Runs follow each other, because the ports of the last one may not be bound yet. */
+    private static int next = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
+
     private PortAllocator() {}
 
     /** The first of {@code count} consecutive ports that are all free now. */
-    public static int freeRun(int count) {
+    public static synchronized int freeRun(int count) {
         for (int i = 0; i < TRIES; i++) {
-            int base = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST - count);
+            int base = next + count <= HIGHEST ? next : LOWEST;
+            next = base + count;
             if (allFree(base, count)) {
                 return base;
             }

@@ -58,7 +58,13 @@ class ObservationTest {
             assertThat(waiting.body()).contains("group ledger").contains("no leader");
             try (Node second = member(home, 2)) {
                 first.group("ledger").submit(Bytes.utf8("x")).get(20, SECONDS).orThrow();
-                second.group("main").query(Bytes.EMPTY).get(20, SECONDS);
+                // Node 1 may be a follower. It answers a read only after it has executed the command.
+                first.group("ledger")
+                        .readingAt(1)
+                        .query(Bytes.utf8("last"))
+                        .get(20, SECONDS)
+                        .orThrow();
+                second.group("main").readingAt(1).query(Bytes.EMPTY).get(20, SECONDS);
                 assertThat(get(port + 2, "/readyz").body()).isEqualTo("ready\n");
                 String metrics = get(port + 2, "/metrics").body();
                 assertThat(metrics)

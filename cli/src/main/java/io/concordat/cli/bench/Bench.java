@@ -6,7 +6,6 @@ import io.concordat.cli.bench.LoadGenerator.Meter;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.services.counter.CounterClient.CounterResult;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -18,8 +17,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 
 /** One benchmark: warm-up, measured window, then the outcome of every operation, and the values read back. */
@@ -64,12 +66,11 @@ public final class Bench {
         long readBack = 0;
         int wrongKeys = 0;
         if (load.writes()) {
-            int key = 0;
-            for (CompletableFuture<CounterResult> read : load.readBack()) {
-                long value = ClientOptions.await(read, plan.retryTime()).orThrow();
-                readBack += value;
-                wrongKeys += value == load.acknowledged(key++) ? 0 : 1;
-            }
+            long[] values = load.readBack().stream()
+                    .mapToLong(read -> ClientOptions.await(read, plan.retryTime()).orThrow())
+                    .toArray();
+            readBack = LongStream.of(values).sum();
+            wrongKeys = wrongKeys(values, load::acknowledged);
         }
         load.close();
         return statistics(before, after, readBack, wrongKeys);
@@ -252,5 +253,12 @@ public final class Bench {
             double total = totalSeconds - before.totalSeconds;
             return total <= 0 ? 0 : Math.max(0, (busySeconds - before.busySeconds - ours) / total * 100);
         }
+    }
+
+    /** Compares key by key: in a sum, a loss on one key cancels a gain on another. */
+    static int wrongKeys(long[] read, IntToLongFunction acknowledged) {
+        return (int) IntStream.range(0, read.length)
+                .filter(key -> read[key] != acknowledged.applyAsLong(key))
+                .count();
     }
 }

@@ -18,8 +18,9 @@ class ReadBackTest {
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> BenchCommand.requireReadBack(Json.object("acknowledged", 10L, "readBack", 9L)))
                 .isInstanceOf(CommandFailed.class);
-        assertThatThrownBy(() ->
-                        BenchCommand.requireReadBack(Json.object("acknowledged", 10L, "readBack", 10L, "wrongKeys", 2)))
+        int wrong = Bench.wrongKeys(new long[] {4, 6}, key -> 5);
+        assertThatThrownBy(() -> BenchCommand.requireReadBack(
+                        Json.object("acknowledged", 10L, "readBack", 10L, "wrongKeys", wrong)))
                 .isInstanceOf(CommandFailed.class)
                 .hasMessageContaining("2 keys have another value");
     }

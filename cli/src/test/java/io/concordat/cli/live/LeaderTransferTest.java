@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,12 +56,15 @@ class LeaderTransferTest {
         Map<String, Object> saved = cluster.json("snapshot save").exits(0).object();
         assertThat(saved.keySet()).containsExactly("index");
         assertThat((Long) saved.get("index")).isPositive();
-        assertThat(cluster.json("status").exits(0).objects().stream()
-                        .filter(n -> "leader".equals(n.get("role")))
-                        .map(n -> (Long) n.get("snapshotIndex"))
-                        .toList())
-                .as("the log counts on it")
-                .allMatch(index -> index >= (Long) saved.get("index"));
+        // The answer follows the sync of the snapshot. The log refers to it one sync later.
+        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (cluster.json("status").exits(0).objects().stream()
+                .noneMatch(n ->
+                        "leader".equals(n.get("role")) && (Long) n.get("snapshotIndex") >= (Long) saved.get("index"))) {
+            assertThat(System.nanoTime())
+                    .as("the leader's log refers to the snapshot")
+                    .isLessThan(deadline);
+        }
     }
 
     @Test

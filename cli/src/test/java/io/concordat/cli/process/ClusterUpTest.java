@@ -18,7 +18,7 @@ class ClusterUpTest {
     @Test
     void F27_aNodeWithAnotherSettingIsNamedWithTheKey() throws Exception {
         Shell shell = new Shell(home);
-        shell.concordat("init c --nodes 3 --set jvm.heap=128MiB --base-port " + PortAllocator.freeRun(30))
+        shell.inProcess("init ./c --nodes 3 --set jvm.heap=128MiB --base-port " + PortAllocator.freeRun(30))
                 .exits(0);
         Path file = home.resolve("c/node-3/cluster.toml");
         String equal = Files.readString(file);

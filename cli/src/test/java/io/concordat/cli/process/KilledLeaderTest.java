@@ -27,7 +27,7 @@ class KilledLeaderTest {
     @BeforeEach
     void initAndUp() throws Exception {
         shell = new Shell(home);
-        shell.concordat("init c --set jvm.heap=128MiB --base-port " + PortAllocator.freeRun(30))
+        shell.inProcess("init ./c --set jvm.heap=128MiB --base-port " + PortAllocator.freeRun(30))
                 .exits(0);
         assertThat(shell.concordat("cluster up c -o json").exits(0).object())
                 .containsEntry("started", List.of(1L, 2L, 3L))
@@ -41,17 +41,17 @@ class KilledLeaderTest {
 
     @Test
     void theOthersGoOnAndItCatchesUp() throws Exception {
-        shell.concordat("counter add hits 5 --cluster c --timeout 30s").exits(0);
+        shell.inProcess("counter add hits 5 --cluster ./c --timeout 30s").exits(0);
         long leader = leader();
         long pid = pid(leader);
         assertThat(pid).isPositive();
         shell.run("kill -9 $(cat c/node-" + leader + "/pid)").exits(0);
 
-        assertThat(shell.concordat("counter get hits --cluster c --timeout 30s -o json")
+        assertThat(shell.inProcess("counter get hits --cluster ./c --timeout 30s -o json")
                         .exits(0)
                         .object())
                 .containsEntry("value", 5L);
-        assertThat(shell.concordat("counter add hits 2 --cluster c --timeout 30s -o json")
+        assertThat(shell.inProcess("counter add hits 2 --cluster ./c --timeout 30s -o json")
                         .exits(0)
                         .object())
                 .containsEntry("value", 7L);
@@ -60,28 +60,28 @@ class KilledLeaderTest {
 
         assertThat(shell.concordat("cluster up c -o json").exits(0).object()).containsEntry("started", List.of(leader));
         awaitEqualHashes();
-        assertThat(shell.concordat("cluster logs c " + leader + " -o json")
+        assertThat(shell.inProcess("cluster logs ./c " + leader + " -o json")
                         .exits(0)
                         .objects())
                 .as("each of its two incarnations said ready")
                 .filteredOn(line -> ((String) line.get("line")).startsWith("ready node=" + leader))
                 .hasSize(2);
 
-        assertThat(shell.concordat("cluster down c -o json").exits(0).object())
+        assertThat(shell.inProcess("cluster down ./c -o json").exits(0).object())
                 .containsEntry("stopped", List.of(1L, 2L, 3L));
-        shell.concordat("health --cluster c --timeout 300ms").exits(3);
-        shell.concordat("verify c/node-" + leader).exits(0);
+        shell.inProcess("health --cluster ./c --timeout 300ms").exits(3);
+        shell.inProcess("verify ./c/node-" + leader).exits(0);
     }
 
     @Tag("nightly")
     @Test
     void aNodeWithoutItsDiskLogsOnceThatItsStateIsLostAndOnceThatItHasRecovered() throws Exception {
-        shell.concordat("counter add hits 5 --cluster c --timeout 30s").exits(0);
+        shell.inProcess("counter add hits 5 --cluster ./c --timeout 30s").exits(0);
         long leader = leader();
         shell.run("kill -9 $(cat c/node-" + leader + "/pid)").exits(0);
         awaitGone(leader);
         shell.run("rm -r c/node-" + leader + "/data").exits(0);
-        shell.concordat("counter add hits 2 --cluster c --timeout 30s").exits(0);
+        shell.inProcess("counter add hits 2 --cluster ./c --timeout 30s").exits(0);
 
         shell.concordat("cluster up c").exits(0);
         long deadline = System.nanoTime() + CATCH_UP_NANOS;
@@ -99,17 +99,19 @@ class KilledLeaderTest {
         shell.run("kill -9 $(cat c/node-1/pid) $(cat c/node-2/pid)").exits(0);
         awaitGone(1);
         awaitGone(2);
-        assertThat(shell.concordat("cluster down c -o json").exits(0).object()).containsEntry("stopped", List.of(3L));
-        assertThat(shell.concordat("cluster down c -o json").exits(0).object()).containsEntry("stopped", List.of());
+        assertThat(shell.inProcess("cluster down ./c -o json").exits(0).object())
+                .containsEntry("stopped", List.of(3L));
+        assertThat(shell.inProcess("cluster down ./c -o json").exits(0).object())
+                .containsEntry("stopped", List.of());
         for (Map<String, Object> node :
-                shell.concordat("cluster ps c -o json").exits(0).objects()) {
+                shell.inProcess("cluster ps ./c -o json").exits(0).objects()) {
             assertThat(node.keySet()).containsExactly("node", "pid", "state", "client");
             assertThat(node).containsEntry("state", "stopped");
         }
         // The pid in a file may belong to another process by now, such as this test, which is older than the file.
         shell.run("echo " + ProcessHandle.current().pid() + " > c/node-1/pid; touch -d '1 hour ago' c/node-1/pid")
                 .exits(0);
-        assertThat(shell.concordat("cluster ps c -o json").exits(0).objects().get(0))
+        assertThat(shell.inProcess("cluster ps ./c -o json").exits(0).objects().get(0))
                 .as("the number is older than the process that has it")
                 .containsEntry("state", "stopped");
     }
@@ -118,7 +120,7 @@ class KilledLeaderTest {
         long deadline = System.nanoTime() + CATCH_UP_NANOS;
         while (System.nanoTime() < deadline) {
             for (Map<String, Object> node :
-                    shell.concordat("status --cluster c -o json").objects()) {
+                    shell.inProcess("status --cluster ./c -o json").objects()) {
                 if ("leader".equals(node.get("role"))) {
                     return (Long) node.get("node");
                 }
@@ -128,7 +130,7 @@ class KilledLeaderTest {
     }
 
     private long pid(long node) throws Exception {
-        return (Long) shell.concordat("cluster ps c -o json")
+        return (Long) shell.inProcess("cluster ps ./c -o json")
                 .exits(0)
                 .objects()
                 .get((int) node - 1)
@@ -144,7 +146,7 @@ class KilledLeaderTest {
 
     /** Lines of the node's log that say so. */
     private long countLogLines(long node, String text) throws Exception {
-        return shell.concordat("cluster logs c " + node + " -o json").exits(0).objects().stream()
+        return shell.inProcess("cluster logs ./c " + node + " -o json").exits(0).objects().stream()
                 .filter(line -> ((String) line.get("line")).contains(text))
                 .count();
     }
@@ -153,7 +155,7 @@ class KilledLeaderTest {
         long deadline = System.nanoTime() + CATCH_UP_NANOS;
         List<Map<String, Object>> nodes = List.of();
         while (System.nanoTime() < deadline) {
-            nodes = shell.concordat("status --cluster c -o json").exits(0).objects();
+            nodes = shell.inProcess("status --cluster ./c -o json").exits(0).objects();
             long hashes = nodes.stream().map(n -> n.get("stateHash")).distinct().count();
             long reachable = nodes.stream()
                     .filter(n -> Boolean.TRUE.equals(n.get("reachable")))

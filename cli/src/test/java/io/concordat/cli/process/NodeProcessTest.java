@@ -29,7 +29,7 @@ class NodeProcessTest {
     @BeforeEach
     void init() throws Exception {
         shell = new Shell(home);
-        shell.concordat("init c --nodes 1 --set jvm.heap=128MiB --base-port " + PortAllocator.freeRun(10))
+        shell.inProcess("init ./c --nodes 1 --set jvm.heap=128MiB --base-port " + PortAllocator.freeRun(10))
                 .exits(0);
     }
 
@@ -47,7 +47,7 @@ class NodeProcessTest {
             Map<String, Object> error = JsonText.object(second.err().strip());
             assertThat(error).containsEntry("error", "DIRECTORY_IN_USE");
             assertThat((String) error.get("message")).contains("" + node.pid());
-            Map<String, Object> running = shell.concordat("verify c/node-1 -o json")
+            Map<String, Object> running = shell.inProcess("verify ./c/node-1 -o json")
                     .exits(1)
                     .err()
                     .lines()
@@ -74,7 +74,8 @@ class NodeProcessTest {
         } finally {
             node.destroyForcibly();
         }
-        assertThat(shell.concordat("verify c/node-1 -o json").exits(0).object()).containsEntry("sealed", true);
+        assertThat(shell.inProcess("verify ./c/node-1 -o json").exits(0).object())
+                .containsEntry("sealed", true);
     }
 
     @Test
@@ -88,7 +89,7 @@ class NodeProcessTest {
             shell.run("kill -9 $(cat c/node-1/pid)").exits(0);
             assertThat(shell.concordat("cluster up c -o json").exits(0).object())
                     .containsEntry("started", List.of(1L));
-            assertThat(shell.concordat("cluster down -o json --cluster c")
+            assertThat(shell.inProcess("cluster down -o json --cluster ./c")
                             .exits(0)
                             .object())
                     .containsEntry("stopped", List.of(1L));
@@ -99,7 +100,7 @@ class NodeProcessTest {
 
     @Test
     void aForeignDirectoryIsRefused() throws Exception {
-        shell.concordat("init other --nodes 1").exits(0);
+        shell.inProcess("init ./other --nodes 1").exits(0);
         shell.run("rm -r c/node-1/data && cp -r other/node-1/data c/node-1/data")
                 .exits(0);
         Map<String, Object> error = JsonText.object(
@@ -111,7 +112,7 @@ class NodeProcessTest {
 
     @Test
     void aWrongKeyIsRefused() throws Exception {
-        shell.concordat("init other --nodes 1").exits(0);
+        shell.inProcess("init ./other --nodes 1").exits(0);
         Files.copy(
                 home.resolve("other/node-1/node.key"),
                 home.resolve("c/node-1/node.key"),

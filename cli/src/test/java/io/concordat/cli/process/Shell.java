@@ -3,11 +3,13 @@ package io.concordat.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.JsonText;
+import io.concordat.cli.Ran;
 import io.concordat.cli.gates.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,15 @@ final class Shell {
     /** {@code concordat} is the program. */
     Ended concordat(String arguments) throws IOException, InterruptedException {
         return run("'" + PROGRAM + "' " + arguments);
+    }
+
+    /** Saves the start of a JVM where the launcher is not the subject. Words that begin with "./" are paths. */
+    Ran inProcess(String arguments) {
+        return Ran.concordat(Arrays.stream(arguments.split(" "))
+                .map(word -> word.startsWith("./")
+                        ? directory.resolve(word).normalize().toString()
+                        : word)
+                .toArray(String[]::new));
     }
 
     Ended run(String line) throws IOException, InterruptedException {
