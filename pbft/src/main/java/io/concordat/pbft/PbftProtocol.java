@@ -191,6 +191,10 @@ public final class PbftProtocol implements Protocol {
 
     /** What events mean until a write fails. */
     private final class WhileWritable implements Event.Visitor {
+        private static final long EMPTY_SLOT_NANOS = 10_000_000;
+
+        private long tickedAt = Long.MIN_VALUE;
+
         @Override
         public void on(Event.Tick event) {
             boolean silent = core.view.silent();
@@ -206,10 +210,17 @@ public final class PbftProtocol implements Protocol {
             agreement.proposeForwarded();
             transfer.tick();
             boolean snapshotWanted = snapshotRequests.any();
-            if (agreement.fillable() && catchup.needsEmptySlot(snapshotWanted)) {
+            proposeEmptySlots(snapshotWanted);
+            catchup.tick(requests.waiting(), snapshotWanted || recovery.needsCheckpoint());
+        }
+
+        /** One per tick, and several after a late tick: a recovery waits for more than a window of them. */
+        private void proposeEmptySlots(boolean snapshotWanted) {
+            long due = tickedAt == Long.MIN_VALUE ? 1 : Math.max(1, (core.now() - tickedAt) / EMPTY_SLOT_NANOS);
+            tickedAt = core.now();
+            for (; due > 0 && agreement.fillable() && catchup.needsEmptySlot(snapshotWanted); due--) {
                 agreement.proposeEmpty();
             }
-            catchup.tick(requests.waiting(), snapshotWanted || recovery.needsCheckpoint());
         }
 
         @Override
