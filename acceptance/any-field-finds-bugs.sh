@@ -1,28 +1,22 @@
 #!/usr/bin/env bash
 # The general adversary finds at least six of eight defects that reviews once found and no test. They are planted one at a time. Only
 # a replica that changes any field looks for them (no behaviour from the catalogue), in at most 2,000 seeds each. A failed seed counts
-# only if it passes without the defect, and also without the attacks. ALL=1 continues after six, which takes up to half an hour.
+# only if it breaks an invariant that the defect's file names, and passes without the defect, and also without the attacks.
+# ALL=1 continues after six, which takes up to half an hour.
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/acceptance/planting.sh"
 SEEDS=$(scaled 2000 20)
 BUGS="F12 F24 F04 F15 F07 F03 F14 F05"
 LEAST=6
 
-# attack BUG OPTIONS...: "none" plants nothing
-attack() {
-  CONCORDAT_CLASSPATH="$SCRATCH/plant/$1/classes:$(base_classes)$(cat "$SCRATCH/cli/target/tests-classpath")" \
-    "$SCRATCH/bin/concordat" sim --protocol pbft --byzantine any-field --faults client-crash,client-flood,reset \
-    --sim-time 6s --stop-at-first --shrink 0s "${@:2}" 2>&1 < /dev/null
-}
+ATTACK=(--protocol pbft --byzantine any-field --faults client-crash,client-flood,reset)
 
 search() {
-  local bug=$1 found seed
-  [ -f "$SCRATCH/plant/$bug/failure" ] && { cat "$SCRATCH/plant/$bug/failure"; return; }
-  found=$(attack "$bug" --seeds "1..$SEEDS" | tee "$STATE/$bug.log" | grep -oE '\bseed [0-9]+ broke [a-z-]+' | sort -k2n | head -n 1)
-  [ -n "$found" ] || { echo survived; return; }
-  seed=$(cut -d' ' -f2 <<< "$found")
-  attack none --seed "$seed" > /dev/null || { echo "also without the defect: $found"; return; }
-  attack "$bug" --seed "$seed" --only-messages none > /dev/null || { echo "also without the attacks: $found"; return; }
+  local found
+  found=$(first_seed "$1" "${ATTACK[@]}")
+  if [[ $found == seed* ]] && ! sim_with "$1" "${ATTACK[@]}" --seed "$(cut -d' ' -f2 <<< "$found")" --only-messages none > /dev/null; then
+    found="also without the attacks: $found"
+  fi
   echo "$found"
 }
 

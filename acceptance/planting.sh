@@ -144,6 +144,25 @@ simulate() {
   esac
 }
 
+# sim_with BUG OPTIONS...: six simulated seconds per seed; "none" plants nothing
+sim_with() {
+  CONCORDAT_CLASSPATH="$SCRATCH/plant/$1/classes:$(base_classes)$(cat "$SCRATCH/cli/target/tests-classpath")" \
+    "$SCRATCH/bin/concordat" sim --sim-time 6s --stop-at-first --shrink 0s "${@:2}" 2>&1 < /dev/null
+}
+
+# first_seed BUG OPTIONS...: prints "seed N broke INVARIANT" if the bug causes that, else why the bug does not count as found
+first_seed() {
+  local bug=$1 found seed
+  [ -f "$SCRATCH/plant/$bug/failure" ] && { cat "$SCRATCH/plant/$bug/failure"; return; }
+  found=$(sim_with "$@" --seeds "1..$SEEDS" | tee "$STATE/$bug.log" | grep -oE '\bseed [0-9]+ broke [a-z-]+' | sort -k2n | head -n 1)
+  [ -n "$found" ] || { echo survived; return; }
+  seed=$(cut -d' ' -f2 <<< "$found")
+  [[ " $(header "$bug" breaks) " == *" ${found##* } "* ]] || { echo "another invariant: $found"; return; }
+  [[ $(sim_with "$@" --seed "$seed") == *"$found"* ]] || { echo "does not replay: $found"; return; }
+  sim_with none "${@:2}" --seed "$seed" > /dev/null || { echo "also without the defect: $found"; return; }
+  echo "$found"
+}
+
 # judge_all BUG...: afterwards $STATE/BUG holds each verdict
 judge_all() {
   plant "$@" || return 1

@@ -1,10 +1,12 @@
 package io.concordat.simulation;
 
 import io.concordat.client.Administration;
+import io.concordat.raft.RaftFactory;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.SimulatedCluster.SeededSettings;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.SimulationResult.InjectedFault;
+import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -175,13 +177,10 @@ final class FaultInjector {
                 long longest = random.chance(0.5) ? 400 : 4_000;
                 node.incarnation().freezeUntil(cluster.time.now() + random.between(20, longest) * MILLI);
             }
-            case PAUSE_ALL -> {
-                long until = cluster.time.now() + random.between(100, 10_000) * MILLI;
-                cluster.nodes.forEach(each -> each.incarnation().freezeUntil(until));
-            }
+            case PAUSE_ALL -> pauseAll(random.between(100, 10_000) * MILLI);
             case LATE_TIMERS -> {
-                node.clock.late(random.between(20, 400) * MILLI);
-                context.later(500, 8_000, () -> node.clock.late(0));
+                node.clock.late(cluster.plan.lateNanos + random.between(20, 400) * MILLI);
+                context.later(500, 8_000, () -> node.clock.late(cluster.plan.lateNanos));
             }
             case CLOCK_JUMP -> {
                 long day = 24 * 3_600_000;
@@ -194,6 +193,26 @@ final class FaultInjector {
             default -> throw new IllegalArgumentException(kind + " is not a fault of a process");
         }
         return true;
+    }
+
+    /** A Raft leader detects a pause that is longer than its election timeout, and omits it from cluster time. */
+    private void pauseAll(long nanos) {
+        long from = cluster.time.now();
+        List<Incarnation> paused = incarnations();
+        paused.forEach(each -> each.freezeUntil(from + nanos));
+        if (cluster.plan.protocol instanceof RaftFactory) {
+            long undetected = cluster.electionNanos();
+            cluster.time.after(nanos - 1, null, Activity.CONTROL, () -> {
+                // A node that has restarted meanwhile was not paused.
+                if (paused.equals(incarnations())) {
+                    cluster.invariants.execution.pausedSince(from + undetected);
+                }
+            });
+        }
+    }
+
+    private List<Incarnation> incarnations() {
+        return cluster.nodes.stream().map(SimulatedNode::incarnation).toList();
     }
 
     private void restart(SimulatedNode node, int timesMore) {
@@ -244,8 +263,12 @@ final class FaultInjector {
             }
             // Sooner than any message could arrive.
             cluster.time.after(1_000, null, Activity.CONTROL, () -> {
-                if (possible && !cluster.correctNodes().stream().allMatch(SimulatedNode::up)) {
+                boolean refused = possible && !cluster.correctNodes().stream().allMatch(SimulatedNode::up);
+                if (refused) {
                     stopAllAndUpgrade();
+                }
+                if (cluster.tracer.on()) {
+                    cluster.tracer.line(0, "upgrade", refused ? "refused" : possible ? "done" : "skipped");
                 }
                 cluster.upgrading(false);
                 clients.forEach(client -> client.rest(false));
@@ -288,7 +311,7 @@ final class FaultInjector {
         network.healAll();
         for (SimulatedNode node : cluster.nodes) {
             node.clock.drift(0);
-            node.clock.late(0);
+            node.clock.late(cluster.plan.lateNanos);
             node.incarnation().disarm();
             if (node.disk.isCorrupt()) {
                 storage.replace(node);

@@ -142,6 +142,10 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         upgrades++;
     }
 
+    long electionNanos() {
+        return settings.durationNanos("raft.election-timeout", "500ms");
+    }
+
     /** A copy of a disk fits only the limits under which it was made. */
     int upgrades() {
         return upgrades;

@@ -40,6 +40,7 @@ final class SimulatedNode {
         this.number = number;
         this.cluster = cluster;
         this.clock = new NodeClock(cluster.time, cluster.random.nextLong() >>> 4);
+        clock.late(cluster.plan.lateNanos);
         this.invariants = cluster.invariantsFor(number);
         this.byzantine = cluster.byzantine.contains(number);
         this.monitor = new ReplicaMonitor(number, invariants, cluster.tracer, cluster.byzantine);

@@ -168,6 +168,11 @@ public final class Simulation {
         return with(p -> p.signatures = others);
     }
 
+    /** Every timer of every node expires this much too late, to the end of the run, as in a throttled container. */
+    public Simulation timerDelay(Duration delay) {
+        return with(p -> p.lateNanos = delay.toNanos());
+    }
+
     /**
      * How far all machines are from each other, during the faults and after them. Network faults come on top.
      *

@@ -33,6 +33,7 @@ final class SimulationPlan implements Cloneable {
     Signatures signatures = Signatures.HASHES;
     long delayNanos;
     long bytesPerSecond;
+    long lateNanos;
 
     SimulationPlan(ProtocolFactory protocol) {
         this.protocol = protocol;
@@ -52,8 +53,8 @@ final class SimulationPlan implements Cloneable {
         if (copy.byzantineNodes < 0 || copy.byzantineNodes >= copy.nodes) {
             throw new IllegalArgumentException(copy.byzantineNodes + " Byzantine nodes among " + copy.nodes + " nodes");
         }
-        if (copy.delayNanos < 0 || copy.bytesPerSecond < 0) {
-            throw new IllegalArgumentException("latency and bandwidth are not negative");
+        if (copy.delayNanos < 0 || copy.bytesPerSecond < 0 || copy.lateNanos < 0) {
+            throw new IllegalArgumentException("latency, bandwidth and the delay of timers must not be negative");
         }
         return copy;
     }

@@ -2,6 +2,7 @@ package io.concordat.simulation;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.internal.SimulatedServiceClient;
@@ -87,6 +88,7 @@ final class SimulationRun {
      */
     static final class Healing {
         private static final long MILLI = 1_000_000;
+        private static final long TICK = 10 * MILLI;
         private static final long BOUND = 30_000 * MILLI;
         /** Longer than a hanging write, a full link or a connection to an ended incarnation can last. */
         private static final long REMNANTS_BOUND = 10_000 * MILLI;
@@ -174,11 +176,19 @@ final class SimulationRun {
                     2 * longest + REQUEST_TIMEOUT,
                     () -> orphans.isEmpty() && time.now() - began >= IDLE,
                     () -> "sessions of dead clients: " + orphans.keySet());
-            long passed = time.now() - began;
+            long passed = (long) ((time.now() - began) * countedShare());
             serve(clients.subList(0, 1), true);
             if (correctLeader && term == term() && !cluster.invariants.checks.broken()) {
                 cluster.invariants.execution.advanced(cluster.invariants.execution.clusterTime() - clusterTime, passed);
             }
+        }
+
+        /** Raft takes a gap between ticks beyond half an election timeout for a pause, which is no cluster time. */
+        private double countedShare() {
+            if (cluster.plan.lateNanos == 0 || !(cluster.plan.protocol instanceof RaftFactory)) {
+                return 1;
+            }
+            return Math.min(1, cluster.electionNanos() / 2.0 / (cluster.plan.lateNanos + TICK));
         }
 
         private long term() {

@@ -7,12 +7,19 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.config.Settings;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.PromiseRules;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.SimulationResult.InjectedFault;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The simulator detects planted defects. */
@@ -30,20 +37,39 @@ class DetectionTest {
     }
 
     @Test
-    void writesThatAreNotSyncedAreMissedAfterAPowerCutWithoutAnAuditorToo() {
-        SimulationReport report = Simulation.of(new Unaudited())
-                .sync(false)
-                .faults("powercut-all")
-                .seeds(1, 5)
-                .run();
+    void writesThatAreNotSyncedAreCaughtAtTheirCommitWithoutAnAuditor() {
+        SimulationResult result =
+                Simulation.of(new Unaudited()).sync(false).faults("none").run(1);
 
-        assertThat(report.failures()).isNotEmpty();
+        assertThat(result.violations().get(0).invariant()).isEqualTo("committed-by-majority");
+    }
+
+    @Test
+    void aShrunkRunKeepsTheFaultThatItNeeds() {
+        Simulation counting = Simulation.of(new RaftFactory())
+                .machine(CountsInAField::new, random -> Bytes.utf8("x"), random -> Bytes.utf8("y"))
+                .settings(Settings.of(Map.of("snapshot.every-commands", "20")))
+                .time(Duration.ofSeconds(5))
+                .faults("powercut,clock-jump,clock-drift");
+        SimulationResult failed = counting.seeds(1, 4).run().failures().stream()
+                .max(Comparator.comparingInt(run -> run.faultList().size()))
+                .orElseThrow();
+
+        SimulationResult smallest =
+                counting.shrink(failed, Duration.ofSeconds(60)).result();
+
+        assertThat(smallest.faultList())
+                .hasSizeLessThan(failed.faultList().size())
+                .anyMatch(fault -> fault.what().contains("powercut"));
+        Set<Integer> needed =
+                smallest.faultList().stream().map(InjectedFault::number).collect(Collectors.toSet());
+        assertThat(counting.onlyFaults(needed).run(failed.seed()).violations()).isNotEmpty();
     }
 
     @Test
     void aMachineThatLooksAtSomethingElseThanItsInputIsCaught() {
         SimulationReport report = Simulation.of(new RaftFactory())
-                .machine(Moody::new, random -> Bytes.utf8("x"), random -> Bytes.utf8("y"))
+                .machine(RepliesWithItsIdentity::new, random -> Bytes.utf8("x"), random -> Bytes.utf8("y"))
                 .faults("none")
                 .seeds(1, 1)
                 .run();
@@ -78,15 +104,33 @@ class DetectionTest {
     }
 
     /** Replies with what differs between replicas. */
-    private static final class Moody implements StateMachine {
-        private final Bytes mood = Bytes.utf8("" + System.identityHashCode(this));
+    private static final class RepliesWithItsIdentity implements StateMachine {
+        private final Bytes identity = Bytes.utf8("" + System.identityHashCode(this));
 
         @Override
         public void open(KeyedState state) {}
 
         @Override
         public Bytes apply(Command command) {
-            return mood;
+            return identity;
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
+        }
+    }
+
+    /** Correct until a replica starts from a snapshot. */
+    private static final class CountsInAField implements StateMachine {
+        private long count;
+
+        @Override
+        public void open(KeyedState state) {}
+
+        @Override
+        public Bytes apply(Command command) {
+            return Bytes.utf8("" + ++count);
         }
 
         @Override

@@ -2,8 +2,10 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +51,19 @@ class PbftSeedsTest {
         assertThat(calm.violations()).isEmpty();
         assertThat(calm.unknown()).isZero();
         assertThat(calm.replied()).isGreaterThan(100);
+    }
+
+    /** The recovery needs up to three checkpoints, which an idle group fills with empty slots. */
+    @Test
+    void aReplicaRecoversItsStateInTimeAlthoughAllTimersAreLate() {
+        Simulation.of(new PbftFactory())
+                .nodes(4)
+                .timerDelay(Duration.ofMillis(400))
+                .settings(Settings.of(Map.of("pbft.checkpoint-interval", "64")))
+                .faults("wipe")
+                .time(Duration.ofSeconds(3))
+                .seeds(1, 4)
+                .run()
+                .orThrow();
     }
 }

@@ -35,6 +35,17 @@ class SimulationSeedsTest {
     }
 
     @Test
+    void F21_leadersAreElectedAlthoughAllTimersAreLate() {
+        Simulation.of(new RaftFactory())
+                .timerDelay(Duration.ofMillis(260))
+                .faults("crash,partition")
+                .time(Duration.ofSeconds(6))
+                .seeds(1, 3)
+                .run()
+                .orThrow();
+    }
+
+    @Test
     void aSingleReplicaSurvivesWhatItCan() {
         Simulation.of(new RaftFactory()).nodes(1).seeds(1, 5).run().orThrow();
     }

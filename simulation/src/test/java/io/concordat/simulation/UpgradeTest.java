@@ -1,9 +1,13 @@
 package io.concordat.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,33 +18,43 @@ class UpgradeTest {
     @ValueSource(strings = {"raft", "pbft"})
     void replicasStayEqual(String protocol) {
         ProtocolFactory factory = protocol.equals("raft") ? new RaftFactory() : new PbftFactory();
-        Simulation.of(factory)
+        Simulation simulation = Simulation.of(factory)
                 .nodes(protocol.equals("raft") ? 3 : 4)
                 .faults("upgrade,client-crash,powercut")
-                .seeds(1, 4)
-                .run()
-                .orThrow();
+                .seeds(1, 4);
+        assertThat(upgrades(simulation)).contains("done");
     }
 
     /** It may run on one node before the snapshot, under the old version, and on another after it. */
     @Test
     void aTimerAfterTheSnapshotBelongsToTheOldVersion() {
-        Simulation.of(new RaftFactory())
-                .faults("upgrade,client-crash")
-                .time(Duration.ofSeconds(6))
-                .seeds(21, 21)
-                .run()
-                .orThrow();
+        assertThat(upgrades(raft("upgrade,client-crash", 21))).contains("refused");
     }
 
     /** With few sessions the state removes ended ones, under one limit earlier than under the other. */
     @Test
     void aSessionThatEndsAfterTheSnapshotBelongsToTheOldLimits() {
-        Simulation.of(new RaftFactory())
-                .faults("upgrade,client-flood")
+        assertThat(upgrades(raft("upgrade,client-flood", 58))).contains("refused");
+    }
+
+    private static Simulation raft(String faults, long seed) {
+        return Simulation.of(new RaftFactory())
+                .faults(faults)
                 .time(Duration.ofSeconds(6))
-                .seeds(58, 58)
+                .seeds(seed, seed);
+    }
+
+    /** Runs the seeds, which must pass, and returns how their upgrades ended. */
+    private static Set<String> upgrades(Simulation simulation) {
+        Set<String> outcomes = ConcurrentHashMap.newKeySet();
+        simulation
+                .trace((nanos, process, what, detail) -> {
+                    if (what.equals("upgrade")) {
+                        outcomes.add(detail);
+                    }
+                })
                 .run()
                 .orThrow();
+        return outcomes;
     }
 }

@@ -134,6 +134,12 @@ public final class SimCommand extends ResultCommand {
     private Duration latency = Duration.ZERO;
 
     @Option(
+            names = "--timer-delay",
+            paramLabel = "TIME",
+            description = "All timers of all nodes are this late, to the end of the run (default 0ms).")
+    private Duration timerDelay = Duration.ZERO;
+
+    @Option(
             names = "--bandwidth",
             paramLabel = "BYTES",
             description = "Per second, in each direction between two machines, such as 2MiB (default: no limit).")
@@ -304,6 +310,7 @@ public final class SimCommand extends ResultCommand {
                     .settings(Settings.of(others))
                     .sync(sync)
                     .distance(latency, bandwidth == null ? 0 : Units.bytes(bandwidth))
+                    .timerDelay(timerDelay)
                     .signatures(realSignatures ? Signatures.ED25519 : Signatures.HASHES);
             Simulation chosen = onlyFaults == null ? simulation : simulation.onlyFaults(numbers(onlyFaults));
             Simulation withClient = chosen.hostileClient(hostileClient);

@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.byzantine;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
@@ -24,6 +25,9 @@ import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Sample;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Behaviours that send old, useless or too many messages. */
 final class ExcessMessages {
@@ -135,17 +139,32 @@ final class ExcessMessages {
         private static final int KEEP_PERCENT = 10;
         private static final int PERCENT = 10;
 
+        private static final int BURST_TICKS = 50;
+        private static final int PERIOD_TICKS = 300;
+
         private final Sample<Bundle> old = new Sample<>(KEPT, KEEP_PERCENT);
+        /** By session. They are too rare for the sample, and must be repeated before the session expires. */
+        private final SortedMap<Bytes, Bundle> keepAlives = new TreeMap<>();
+
+        private @Nullable Bundle burst;
+        private long ticks;
 
         @Override
         Event receive(Event event, ByzantineReplica replica) {
             if (event instanceof Event.Received received && received.message() instanceof PrePrepare proposal) {
-                proposal.batch().bundles().forEach(b -> old.add(b, replica));
+                proposal.batch().bundles().forEach(b -> keep(b, replica));
             } else if (event instanceof Event.Proposed proposed) {
-                proposed.bundles().forEach(b -> old.add(b, replica));
+                proposed.bundles().forEach(b -> keep(b, replica));
                 return again(proposed, replica);
             }
             return event;
+        }
+
+        private void keep(Bundle bundle, ByzantineReplica replica) {
+            old.add(bundle, replica);
+            if (bundle.kind() == Bundle.Kind.KEEP_ALIVE && keepAlives.size() < KEPT) {
+                keepAlives.putIfAbsent(bundle.session(), bundle);
+            }
         }
 
         /** Adds an old bundle before the new ones, if the batch has room. */
@@ -168,6 +187,14 @@ final class ExcessMessages {
         void tick(ByzantineReplica replica) {
             if (!old.isEmpty() && replica.chance(PERCENT)) {
                 replica.sendAll(new Forward(old.any(replica)));
+            }
+            long phase = ++ticks % PERIOD_TICKS;
+            if (phase == 0 && !old.isEmpty()) {
+                burst = old.any(replica);
+                keepAlives.values().forEach(bundle -> replica.sendAll(new Forward(bundle)));
+            }
+            if (phase < BURST_TICKS && burst != null) {
+                replica.sendAll(new Forward(burst));
             }
         }
     }
@@ -226,8 +253,10 @@ final class ExcessMessages {
      * B27: sends long VIEW-CHANGE messages. All signatures are valid, but they prove nothing because all are its own.
      */
     static final class UselessProofs extends Behaviour {
-        private static final int PERCENT = 2;
-        private static final int SLOTS = 64;
+        private static final int PERCENT = 1;
+        /** With three signatures each, more than a replica may verify for one message. */
+        private static final int SLOTS = 600;
+
         private static final int FIRST_SLOT = 2;
 
         @Override
@@ -241,7 +270,8 @@ final class ExcessMessages {
             for (int slot = FIRST_SLOT; slot < FIRST_SLOT + SLOTS; slot++) {
                 Statement proposal = signer.sign(Phase.PRE_PREPARE, replica.view(), slot, digest);
                 Statement prepare = signer.sign(Phase.PREPARE, replica.view(), slot, digest);
-                prepared.add(new PreparedCertificate(proposal, List.of(prepare, prepare)));
+                Statement other = signer.sign(Phase.PREPARE, replica.view() + 1, slot, digest);
+                prepared.add(new PreparedCertificate(proposal, List.of(prepare, other)));
             }
             ViewChange change = signer.change(replica.view() + 1, 1, null, prepared);
             replica.sendAll(change);

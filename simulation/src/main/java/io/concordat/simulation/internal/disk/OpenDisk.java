@@ -261,7 +261,7 @@ public final class OpenDisk implements Disk {
             long upTo = disk.contents.written();
             return () -> {
                 disk.contents.syncUpTo(upTo);
-                disk.synced();
+                disk.logSynced();
             };
         }
 

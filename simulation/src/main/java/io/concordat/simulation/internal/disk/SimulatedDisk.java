@@ -35,6 +35,7 @@ public final class SimulatedDisk {
     private int powerCycle;
     private boolean corrupt;
     private long lastSync;
+    private long lastLogSync;
 
     /**
      * @param syncs false for {@code log.sync=false}: simulations with such a disk and power cuts must find violations
@@ -147,12 +148,12 @@ public final class SimulatedDisk {
 
     /**
      * Whether everything was synced some time ago, slots included. Only then can damage to the last records be
-     * detected: a bit that flips in the few milliseconds before the watermark follows the log is outside the budget of
-     * faults.
+     * detected: a bit that flips before the watermark follows the log is outside the budget of faults. That takes
+     * milliseconds, or as long as the process is paused.
      */
     public boolean settled() {
         return contents.unsynced() == 0
-                && slots.values().stream().allMatch(SlotContents::clean)
+                && slots.values().stream().allMatch(file -> file.clean() && file.keepsSince(lastLogSync - 1))
                 && time.now() - lastSync > 50_000_000;
     }
 
@@ -173,6 +174,11 @@ public final class SimulatedDisk {
     /** Changes with each power cut: the device does not finish what it was doing before. */
     int powerCycle() {
         return powerCycle;
+    }
+
+    void logSynced() {
+        lastLogSync = time.now();
+        synced();
     }
 
     void synced() {

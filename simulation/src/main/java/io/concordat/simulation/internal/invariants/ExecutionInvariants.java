@@ -34,6 +34,7 @@ public final class ExecutionInvariants {
     private final TreeMap<Integer, Map<Bytes, Long>> lastNumbers = new TreeMap<>();
     private final Map<Bytes, Map<Long, Long>> numberIndexes = new HashMap<>();
     private final Map<Bytes, Repeats> proposals = new HashMap<>();
+    private long pausedUntil;
     private long newestExecuted;
     private double leastAhead = Double.POSITIVE_INFINITY;
     private final List<List<Executed>> results = new ArrayList<>();
@@ -145,6 +146,12 @@ public final class ExecutionInvariants {
                 "cluster-time-pace",
                 () -> "at batch " + index + " cluster time has run ahead of an earlier one by " + (long) ahead + " ns");
         leastAhead = Math.min(leastAhead, clusterNanos - since * PACE);
+    }
+
+    /** No node has run from {@code nanos} until now, so cluster time must not include that time. */
+    public void pausedSince(long nanos) {
+        leastAhead -= Math.max(0, now.getAsLong() - Math.max(nanos, pausedUntil));
+        pausedUntil = now.getAsLong();
     }
 
     /**
