@@ -178,8 +178,8 @@ class LockClientTest {
 
     @Test
     void renewalKeepsItBeyondItsTimeToLive() throws Exception {
-        LockOptions brief = LockOptions.ofTtl(ofSeconds(1)).withRenewal(ofMillis(200), 5, ofMillis(20));
-        try (LockClient other = another(brief);
+        LockOptions shortLease = LockOptions.ofTtl(ofSeconds(1)).withRenewal(ofMillis(200), 5, ofMillis(20));
+        try (LockClient other = another(shortLease);
                 HeldLock held = other.acquire("x")) {
             CountDownLatch lost = new CountDownLatch(1);
             held.onLost(lost::countDown);

@@ -67,7 +67,8 @@ public final class Bench {
         int wrongKeys = 0;
         if (load.writes()) {
             long[] values = load.readBack().stream()
-                    .mapToLong(read -> ClientOptions.await(read, plan.retryTime()).orThrow())
+                    .mapToLong(
+                            read -> ClientOptions.await(read, plan.retryTime()).orThrow())
                     .toArray();
             readBack = LongStream.of(values).sum();
             wrongKeys = wrongKeys(values, load::acknowledged);

@@ -7,7 +7,7 @@ import io.concordat.cli.ResultCommand;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.jepsen.cluster.LinkConditions;
-import io.concordat.jepsen.nemesis.Machine;
+import io.concordat.jepsen.nemesis.HostCapabilities;
 import io.concordat.jepsen.nemesis.Nemeses;
 import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import io.concordat.jepsen.nemesis.Nemesis;
@@ -152,7 +152,7 @@ public final class JepsenCommand {
             try {
                 RunResult result = run.run();
                 RunDirectory.write(result);
-                output.result(result.figures(), text(result));
+                output.result(result.summary(), text(result));
                 status = switch (result.validity()) {
                     case VALID -> 0;
                     case INVALID -> ErrorCode.VERIFICATION_FAILED.exit();
@@ -219,7 +219,7 @@ public final class JepsenCommand {
                             "%-16s fired %3d times, %5d operations failed, %5d were slow, %5d other signs, %5d answered"
                                     + " meanwhile%n",
                             word, count.fired(), count.failed(), count.slow(), count.signs(), count.answered())));
-            return out.append(Json.of(result.figures())).toString();
+            return out.append(Json.of(result.summary())).toString();
         }
     }
 
@@ -231,7 +231,7 @@ public final class JepsenCommand {
     public static final class NemesesCommand extends ResultCommand {
         @Override
         public Integer call() {
-            Machine machine = new Machine();
+            HostCapabilities machine = new HostCapabilities();
             List<Map<String, Object>> rows = new ArrayList<>();
             for (Nemesis nemesis : Nemeses.all()) {
                 Optional<String> missing = nemesis.missing(machine);

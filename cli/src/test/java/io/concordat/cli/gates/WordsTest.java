@@ -19,7 +19,7 @@ class WordsTest {
                     + "|lineage|cloak|strangers?|life|lives|hears?|heard|believe[sd]?|remember(s|ed|ing)?|forget"
                     + "|forgets|forgotten|knows|stands|suffers?|accuse[sd]?|accusations?|polite|goes on|is told"
                     + "|are told|was told|good again|made good|traitors?|for good|in vain"
-                    + "|flaws?|flawless|brief|troubles?|mend(s|ed)?|namesakes?";
+                    + "|flaws?|scribe|flawless|brief|troubles?|mend(s|ed)?|namesakes?";
 
     private static final Pattern WORD = Pattern.compile("\\b(" + RETIRED + ")\\b");
     /** Names of settings, which users have in their files, and of fixed quotations. */

@@ -30,7 +30,7 @@ public final class FaultTools implements AutoCloseable {
         NAMESPACES;
 
         /** Why this machine does not have it; empty when it does. */
-        Optional<String> missing(Machine machine) {
+        Optional<String> missing(HostCapabilities machine) {
             return switch (this) {
                 case INTERPOSER -> Interposer.missing(machine);
                 case OWN_DISKS -> PowerCutDisks.missing(machine);

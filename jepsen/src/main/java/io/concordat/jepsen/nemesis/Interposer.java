@@ -40,7 +40,7 @@ final class Interposer {
     }
 
     /** Why it cannot be compiled here; empty when it can. */
-    static Optional<String> missing(Machine machine) {
+    static Optional<String> missing(HostCapabilities machine) {
         if (!machine.linux()) {
             return Optional.of("it needs the dynamic linker of Linux");
         }
@@ -53,7 +53,7 @@ final class Interposer {
             try {
                 make(scratch);
             } finally {
-                Machine.run("rm", "-rf", scratch.toString());
+                HostCapabilities.run("rm", "-rf", scratch.toString());
             }
             return Optional.empty();
         } catch (IOException e) {
@@ -69,7 +69,8 @@ final class Interposer {
             Files.write(source, Objects.requireNonNull(text, "interposer.c").readAllBytes());
         }
         Interposer made = new Interposer(directory);
-        Machine.run("cc", "-shared", "-fPIC", "-O2", "-o", made.library().toString(), source.toString(), "-ldl");
+        HostCapabilities.run(
+                "cc", "-shared", "-fPIC", "-O2", "-o", made.library().toString(), source.toString(), "-ldl");
         return made;
     }
 

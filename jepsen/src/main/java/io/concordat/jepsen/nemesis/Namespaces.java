@@ -34,7 +34,7 @@ final class Namespaces implements Addresses, AutoCloseable {
     }
 
     /** Why it does not work here, found by trying it; empty when it works. */
-    static Optional<String> missing(Machine machine) {
+    static Optional<String> missing(HostCapabilities machine) {
         if (!machine.root()) {
             return Optional.of("making network namespaces needs root");
         }
@@ -80,7 +80,7 @@ final class Namespaces implements Addresses, AutoCloseable {
     private static void ip(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("ip"));
         command.addAll(List.of(arguments));
-        Machine.run(command);
+        HostCapabilities.run(command);
     }
 
     private String name(int node) {
@@ -144,8 +144,8 @@ final class Namespaces implements Addresses, AutoCloseable {
     /** After the last process has ended. */
     @Override
     public void close() throws IOException {
-        String links = Machine.run("ip", "-o", "link");
-        String spaces = Machine.run("ip", "netns", "list");
+        String links = HostCapabilities.run("ip", "-o", "link");
+        String spaces = HostCapabilities.run("ip", "netns", "list");
         for (int node = 1; node <= nodes; node++) {
             // A namespace takes its end of the cable along, but in its own time.
             if (links.contains(" " + cable(node) + "@")) {

@@ -83,7 +83,7 @@ public final class Nemeses {
      */
     public static List<Selection> select(String list, String protocol) {
         if (list.equals("all")) {
-            Machine machine = new Machine();
+            HostCapabilities machine = new HostCapabilities();
             return ALL.stream()
                     .filter(n -> n.protocols().contains(protocol)
                             && n.missing(machine).isEmpty())

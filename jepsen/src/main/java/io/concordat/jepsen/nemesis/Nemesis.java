@@ -39,7 +39,7 @@ public record Nemesis(
     }
 
     /** Why it does not work on this machine; empty when it does. */
-    public Optional<String> missing(Machine machine) {
+    public Optional<String> missing(HostCapabilities machine) {
         return needs.stream()
                 .map(tool -> tool.missing(machine))
                 .flatMap(Optional::stream)

@@ -27,7 +27,7 @@ final class PowerCutDisks implements AutoCloseable {
     private final List<Path> mounts = new ArrayList<>();
 
     /** Why it does not work here, found by trying it; empty when it works. */
-    static Optional<String> missing(Machine machine) {
+    static Optional<String> missing(HostCapabilities machine) {
         if (!machine.root()) {
             return Optional.of("mounting a file system needs root");
         }
@@ -44,7 +44,7 @@ final class PowerCutDisks implements AutoCloseable {
                 disks.cut(List.of(data));
                 disks.mountAgain(data);
             } finally {
-                Machine.run("rm", "-rf", scratch.toString());
+                HostCapabilities.run("rm", "-rf", scratch.toString());
             }
             return Optional.empty();
         } catch (IOException e) {
@@ -58,15 +58,15 @@ final class PowerCutDisks implements AutoCloseable {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(IMAGE_BYTES);
         }
-        Machine.run("mkfs.ext4", "-q", "-F", image.toString());
+        HostCapabilities.run("mkfs.ext4", "-q", "-F", image.toString());
         Path before = data.resolveSibling(NodeFile.DATA + ".before");
         Files.move(data, before, StandardCopyOption.ATOMIC_MOVE);
         Files.createDirectory(data);
-        Machine.run("mount", "-o", "loop", image.toString(), data.toString());
+        HostCapabilities.run("mount", "-o", "loop", image.toString(), data.toString());
         mounts.add(data);
-        Machine.run("cp", "-a", before + "/.", data + "/");
-        Machine.run("sync", "-f", data.toString());
-        Machine.run("rm", "-rf", before.toString());
+        HostCapabilities.run("cp", "-a", before + "/.", data + "/");
+        HostCapabilities.run("sync", "-f", data.toString());
+        HostCapabilities.run("rm", "-rf", before.toString());
     }
 
     private static Path image(Path data) {
@@ -77,7 +77,7 @@ final class PowerCutDisks implements AutoCloseable {
     void cut(List<Path> data) throws IOException {
         List<String> command = new ArrayList<>(List.of("perl", "-e", SHUTDOWN));
         data.forEach(path -> command.add(path.toString()));
-        Machine.run(command);
+        HostCapabilities.run(command);
     }
 
     /** Mounts a disk with what was synced. Processes that had files open on it were killed, but may still be ending. */
@@ -85,7 +85,7 @@ final class PowerCutDisks implements AutoCloseable {
         long deadline = System.nanoTime() + UNMOUNT_NANOS;
         while (true) {
             try {
-                Machine.run("umount", data.toString());
+                HostCapabilities.run("umount", data.toString());
                 break;
             } catch (IOException e) {
                 if (System.nanoTime() - deadline > 0) {
@@ -94,16 +94,16 @@ final class PowerCutDisks implements AutoCloseable {
                 LockSupport.parkNanos(POLL_NANOS);
             }
         }
-        Machine.run("mount", "-o", "loop", image(data).toString(), data.toString());
+        HostCapabilities.run("mount", "-o", "loop", image(data).toString(), data.toString());
     }
 
     @Override
     public void close() throws IOException {
         for (Path mount : mounts) {
             try {
-                Machine.run("umount", mount.toString());
+                HostCapabilities.run("umount", mount.toString());
             } catch (IOException e) {
-                Machine.run("umount", "-l", mount.toString());
+                HostCapabilities.run("umount", "-l", mount.toString());
             }
             Files.deleteIfExists(image(mount));
         }

@@ -30,8 +30,8 @@ public final class RunDirectory {
         Path directory = result.plan().directory();
         writeHistory(result, directory.resolve("history.edn"));
         Files.writeString(directory.resolve("report.html"), ReportPage.of(result));
-        Files.writeString(directory.resolve("results.edn"), Edn.write(withKeywords(result.figures())) + "\n");
-        Files.writeString(directory.resolve("results.json"), Json.of(result.figures()) + "\n");
+        Files.writeString(directory.resolve("results.edn"), Edn.write(withKeywords(result.summary())) + "\n");
+        Files.writeString(directory.resolve("results.json"), Json.of(result.summary()) + "\n");
         Path cluster = directory.resolve("cluster");
         for (int node = 1; node <= result.plan().nodes(); node++) {
             Path log = cluster.resolve(TestedCluster.node(node)).resolve("node.log");

@@ -72,7 +72,7 @@ public record RunResult(
     }
 
     /** As {@code concordat jepsen run} prints it. */
-    public Map<String, Object> figures() {
+    public Map<String, Object> summary() {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("valid", validity == Validity.UNKNOWN ? "unknown" : validity == Validity.VALID);
         line.put("operations", operations());

@@ -66,7 +66,7 @@ final class BrokenLocks {
         }
     }
 
-    /** Tells some who have to wait that they hold it. */
+    /** Answers some requests that must wait with a grant. */
     public static final class DoubleGrant extends Provider {
         @Override
         public StateMachine create(Limits limits) {

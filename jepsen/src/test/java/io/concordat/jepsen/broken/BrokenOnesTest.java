@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.ServiceProvider;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
-import io.concordat.jepsen.nemesis.Machine;
+import io.concordat.jepsen.nemesis.HostCapabilities;
 import io.concordat.jepsen.nemesis.Nemeses;
 import io.concordat.jepsen.run.ClusterUnderTest;
 import io.concordat.jepsen.run.RunResult;
@@ -99,18 +99,18 @@ class BrokenOnesTest {
     @Test
     void unsyncedWritesAreFoundOutWhenThePowerGoes() {
         Assumptions.assumeTrue(
-                Nemeses.named("power-cut").missing(new Machine()).isEmpty(), "needs root and a loop device");
+                Nemeses.named("power-cut").missing(new HostCapabilities()).isEmpty(), "needs root and a loop device");
         RunResult result = THREE.with("log.sync", "false")
                 .under("power-cut:all")
                 .lasting(Duration.ofSeconds(20))
                 .run(ClusterWorkloads.named("counter"));
         // Acknowledged writes are gone; or all nodes find out that they forgot, and say nothing for ever.
-        assertThat(result.validity()).as("verdict, of %s", result.figures()).isNotEqualTo(Validity.VALID);
+        assertThat(result.validity()).as("verdict, of %s", result.summary()).isNotEqualTo(Validity.VALID);
         assertThat(result.reasons()).anyMatch(why -> why.contains("not linearizable") || why.contains("read back"));
     }
 
     private static void refuted(RunResult result) {
-        assertThat(result.validity()).as("verdict, of %s", result.figures()).isEqualTo(Validity.INVALID);
+        assertThat(result.validity()).as("verdict, of %s", result.summary()).isEqualTo(Validity.INVALID);
         assertThat(result.reasons()).isNotEmpty();
     }
 }

@@ -48,7 +48,7 @@ class LostAddsTest {
         RunResult result = new TestRun(killingTheLeader(directory), workload, workload).run();
 
         assertThat(workload.lost).as("counters that lost an add").hasSize(LOST);
-        assertThat(result.validity()).as("verdict, of %s", result.figures()).isEqualTo(Validity.INVALID);
+        assertThat(result.validity()).as("verdict, of %s", result.summary()).isEqualTo(Validity.INVALID);
         Operation culprit = ((Verdict.Invalid) result.judgement().decisive().verdict()).culprit();
         assertThat(culprit.key()).isIn(workload.lost);
         assertThat(culprit.interval().returnedNanos())

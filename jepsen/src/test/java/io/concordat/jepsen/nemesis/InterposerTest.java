@@ -19,7 +19,7 @@ class InterposerTest {
 
     @Test
     void aClockIsShiftedAndTheFaultsAreCounted() throws Exception {
-        Assumptions.assumeTrue(Interposer.missing(new Machine()).isEmpty(), "needs a C compiler");
+        Assumptions.assumeTrue(Interposer.missing(new HostCapabilities()).isEmpty(), "needs a C compiler");
         Interposer interposer = Interposer.make(home);
         assertThat(clock(interposer)).isBetween(Instant.now().minusSeconds(30), Instant.now());
         assertThat(interposer.count(1, Interposer.Fault.CLOCK_NANOS)).isZero();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class NamespacesTest {
     @Test
     void packetsOnACutLinkAreDroppedUntilItIsRestored() throws IOException {
-        Assumptions.assumeTrue(Namespaces.missing(new Machine()).isEmpty(), "needs root and ip");
+        Assumptions.assumeTrue(Namespaces.missing(new HostCapabilities()).isEmpty(), "needs root and ip");
         int port = PortAllocator.freeRun(1);
         try (Namespaces spaces = Namespaces.make(3, port);
                 ServerSocket second = listen(spaces, 2);
@@ -32,8 +32,8 @@ class NamespacesTest {
             spaces.restore();
             connect(spaces, second);
         }
-        assertThat(Machine.run("ip", "netns", "list")).doesNotContain("cj" + port);
-        assertThat(Machine.run("ip", "-o", "link")).doesNotContain("cj" + port);
+        assertThat(HostCapabilities.run("ip", "netns", "list")).doesNotContain("cj" + port);
+        assertThat(HostCapabilities.run("ip", "-o", "link")).doesNotContain("cj" + port);
     }
 
     private static ServerSocket listen(Namespaces spaces, int node) throws IOException {
@@ -45,7 +45,7 @@ class NamespacesTest {
         String to = server.getInetAddress().getHostAddress() + "/" + server.getLocalPort();
         List<String> command = new ArrayList<>(spaces.inside(1));
         command.addAll(List.of("bash", "-c", "echo word > /dev/tcp/" + to));
-        Machine.run(command);
+        HostCapabilities.run(command);
         try (Socket accepted = server.accept()) {
             assertThat(accepted.getInputStream().readAllBytes()).asString().isEqualTo("word\n");
         }

@@ -27,7 +27,7 @@ class NemesesTest {
                     .lines()
                     .toList();
         }
-        Machine machine = new Machine();
+        HostCapabilities machine = new HostCapabilities();
         for (Nemesis nemesis : Nemeses.all()) {
             nemesis.missing(machine).ifPresent(why -> assertThat(expected).contains(nemesis.name() + ": " + why));
         }

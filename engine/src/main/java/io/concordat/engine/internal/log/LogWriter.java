@@ -84,7 +84,7 @@ public final class LogWriter {
 
     /**
      * Submits a write; those of one log come from one thread, with rising {@code ioSeq}. A deferrable write waits and
-     * is written together with the next other write, or after {@link #hurry}.
+     * is written together with the next other write, or after {@link #flush}.
      */
     public void submit(RecordLog log, LogWrite write, Listener listener) {
         log.admit(write);

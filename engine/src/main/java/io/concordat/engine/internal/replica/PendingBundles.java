@@ -147,7 +147,7 @@ final class PendingBundles {
             return backpressure.busy("too much is pending in this session");
         }
         if (pending > held.left()) {
-            return backpressure.busy("this session holds as much as is left for others");
+            return backpressure.busy("this session has used its share of pending bytes");
         }
         Long refused = refusedFrom.get(key);
         if (refused != null && goesBefore(refused, bundle)) {

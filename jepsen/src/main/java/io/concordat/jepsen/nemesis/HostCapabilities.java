@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** What this machine offers. */
-public final class Machine {
+public final class HostCapabilities {
     private static final long TIMEOUT_SECONDS = 30;
 
     /** The program of this name on the {@code PATH}. */
