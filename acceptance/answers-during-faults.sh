@@ -16,7 +16,7 @@ for protocol in raft pbft; do
     expect "$run: ${answered:-0} operations were answered, at least $LEAST" test "${answered:-0}" -ge "$LEAST"
     expect "$run: ${silent:-?} faults with a quorum passed without an answer" test "${silent:-1}" = 0
     expect "$run: at least two faults left a quorum" test "$(json faultsWithQuorum <<< "$result")" -ge 2
-    FIGURES="$FIGURES,\"$run\":{\"answered\":${answered:-0},\"silentFaults\":${silent:-null}}"
+    STATISTICS="$STATISTICS,\"$run\":{\"answered\":${answered:-0},\"silentFaults\":${silent:-null}}"
   done
 done
 finish "{\"seconds\":$TIME$STATISTICS}"

@@ -359,8 +359,9 @@ public final class ClientSession {
         control.tick(now);
         ErrorCode late = control.late(now);
         if (late != null) {
-            end(new Outcome.Refused(
-                    (lastRefusal == ErrorCode.NO_QUORUM ? late : lastRefusal).name(), "no answer in time"));
+            // A full disk remains the reason while a retry is in flight.
+            boolean refused = late == ErrorCode.NO_QUORUM || lastRefusal == ErrorCode.NO_SPACE;
+            end(new Outcome.Refused((refused ? lastRefusal : late).name(), "no answer in time"));
             return;
         }
         if (window.earliestDeadline() <= now) {

@@ -1,7 +1,6 @@
 package io.concordat.simulation;
 
 import io.concordat.client.Administration;
-import io.concordat.raft.RaftFactory;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.SimulatedCluster.SeededSettings;
 import io.concordat.simulation.SimulationReport.FaultTally;
@@ -200,7 +199,7 @@ final class FaultInjector {
         long from = cluster.time.now();
         List<Incarnation> paused = incarnations();
         paused.forEach(each -> each.freezeUntil(from + nanos));
-        if (cluster.plan.protocol instanceof RaftFactory) {
+        if (cluster.omitsPauses()) {
             long undetected = cluster.electionNanos();
             cluster.time.after(nanos - 1, null, Activity.CONTROL, () -> {
                 // A node that has restarted meanwhile was not paused.

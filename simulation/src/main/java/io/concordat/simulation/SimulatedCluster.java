@@ -142,6 +142,11 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         upgrades++;
     }
 
+    /** Whether the leader omits its own pauses from cluster time. */
+    boolean omitsPauses() {
+        return plan.protocol.name().equals("raft");
+    }
+
     long electionNanos() {
         return settings.durationNanos("raft.election-timeout", "500ms");
     }

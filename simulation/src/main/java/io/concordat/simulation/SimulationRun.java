@@ -2,7 +2,6 @@ package io.concordat.simulation;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.internal.SimulatedServiceClient;
@@ -185,7 +184,7 @@ final class SimulationRun {
 
         /** Raft takes a gap between ticks beyond half an election timeout for a pause, which is no cluster time. */
         private double countedShare() {
-            if (cluster.plan.lateNanos == 0 || !(cluster.plan.protocol instanceof RaftFactory)) {
+            if (cluster.plan.lateNanos == 0 || !cluster.omitsPauses()) {
                 return 1;
             }
             return Math.min(1, cluster.electionNanos() / 2.0 / (cluster.plan.lateNanos + TICK));

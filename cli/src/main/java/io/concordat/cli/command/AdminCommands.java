@@ -1,13 +1,17 @@
 package io.concordat.cli.command;
 
+import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.client.Administration;
+import io.concordat.client.ClusterClient;
+import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.Services;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,19 +90,29 @@ public final class AdminCommands {
                 }
                 TreeMap<Integer, CompletableFuture<Long>> asked = new TreeMap<>();
                 for (int node : connection.client().nodes()) {
-                    // A follower answers a read, even of no service, after it has executed all acknowledged commands.
-                    asked.put(
-                            node,
-                            connection
-                                    .client()
-                                    .query(Services.prefix("health"), node, target.timeout())
-                                    .thenCompose(read -> administration.saveSnapshot(node, target.timeout())));
+                    awaitCaughtUp(connection.client(), node, target.timeout());
+                }
+                for (int node : connection.client().nodes()) {
+                    asked.put(node, administration.saveSnapshot(node, target.timeout()));
                 }
                 List<Map<String, Object>> rows = new ArrayList<>();
-                asked.forEach((node, index) -> rows.add(Json.object(
-                        "index", ClientOptions.await(index, target.timeout().multipliedBy(2)), "node", node)));
+                asked.forEach((node, index) ->
+                        rows.add(Json.object("index", ClientOptions.await(index, target.timeout()), "node", node)));
                 output.list(rows);
             });
+        }
+
+        /** A Raft follower executes a query, even one that fails, only after all acknowledged commands. */
+        private static void awaitCaughtUp(ClusterClient client, int node, Duration timeout) {
+            Outcome read = ClientOptions.awaitRead(client.query(Services.prefix("health"), node, timeout), timeout);
+            if (read instanceof Outcome.Unknown
+                    || (read instanceof Outcome.Refused refused
+                            && !refused.code().equals(ErrorCode.FAILED.name()))) {
+                throw new CommandFailed(
+                        ErrorCode.NO_QUORUM,
+                        "node " + node + " has not caught up with a leader, so no snapshot was written",
+                        "all nodes running and connected");
+            }
         }
     }
 

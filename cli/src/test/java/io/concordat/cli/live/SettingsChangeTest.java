@@ -89,12 +89,21 @@ class SettingsChangeTest {
         try (TestCluster cluster = new TestCluster(home.resolve("late"), 3, "--set", "raft.election-timeout=2s")) {
             for (int round = 0; round < 3; round++) {
                 cluster.json("counter add everywhere --timeout 20s").exits(0);
+                long ofTheLeader = (Long) cluster.json("snapshot save --timeout 20s")
+                        .exits(0)
+                        .object()
+                        .get("index");
                 List<Map<String, Object>> saved = cluster.json("snapshot save --all --timeout 20s")
                         .exits(0)
                         .objects();
-                assertThat(saved.stream().map(node -> node.get("index")).distinct())
-                        .hasSize(1);
+                assertThat(saved).hasSize(3).allMatch(node -> (Long) node.get("index") >= ofTheLeader);
             }
+            cluster.stop(2);
+            cluster.stop(3);
+            assertThat(cluster.json("snapshot save --all --timeout 500ms")
+                            .exits(3)
+                            .err())
+                    .contains("node 1 has not caught up");
         }
     }
 

@@ -48,7 +48,8 @@ final class ByzantineFault {
         if (chosen.isEmpty() && !context.allRecovered()) {
             return Optional.empty();
         }
-        List<Integer> taken = context.takeNode(chosen.isPresent() ? chosen.get() : nextPrimary(context));
+        int wanted = chosen.isPresent() ? chosen.get() : nextPrimary(context);
+        List<Integer> taken = context.mayLose(List.of(wanted)) ? context.takeNode(wanted) : List.of();
         if (taken.isEmpty() && chosen.isEmpty()) {
             taken = context.take("one");
         }

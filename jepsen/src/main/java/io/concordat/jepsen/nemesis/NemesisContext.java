@@ -135,7 +135,7 @@ public final class NemesisContext {
      * gave may exceed that when it strikes alone. So may one fault in four, after each has had a turn: then the cluster
      * stops, and must recover later.
      */
-    private boolean mayLose(List<Integer> more) {
+    boolean mayLose(List<Integer> more) {
         boolean may = away(more) <= spareNodes()
                 || spareNodes() == 0
                 || (targetGiven && away(List.of()) == 0)
