@@ -70,8 +70,9 @@
     <test.jvm.arguments />
     <!-- Tests and their node processes are too short for the optimizing compiler, which would take half of the CPU. -->
     <test.jvm.speed>-XX:TieredStopAtLevel=1</test.jvm.speed>
-    <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and nothing else. -->
+    <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and more "seeds". -->
     <test.groups />
+    <test.nightly>false</test.nightly>
     <!-- Error Prone's errors and NullAway fail every build. Its warnings fail none and take a minute, so they are nightly. -->
     <main.source.checks>-XepDisableAllWarnings</main.source.checks>
     <test.source.checks>-XepDisableAllWarnings -Xep:NullAway:OFF</test.source.checks>
@@ -282,7 +283,7 @@
           <version>3.5.4</version>
           <configuration>
             <rerunFailingTestsCount>0</rerunFailingTestsCount>
-            <argLine>-Xmx1g ${test.jvm.speed} ${test.jvm.arguments}</argLine>
+            <argLine>-Xmx1g -Dconcordat.nightly=${test.nightly} ${test.jvm.speed} ${test.jvm.arguments}</argLine>
             <environmentVariables>
               <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.jvm.speed}</CONCORDAT_NODE_OPTIONS>
             </environmentVariables>
@@ -436,7 +437,8 @@
     <profile>
       <id>nightly</id>
       <properties>
-        <test.groups>nightly</test.groups>
+        <test.groups>nightly | seeds</test.groups>
+        <test.nightly>true</test.nightly>
         <test.jvm.speed />
         <main.source.checks>-Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF</main.source.checks>
         <test.source.checks>-Xep:NullAway:OFF</test.source.checks>

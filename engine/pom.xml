@@ -8,6 +8,10 @@
   </parent>
   <artifactId>concordat-engine</artifactId>
   <name>Concordat engine</name>
+  <properties>
+    <!-- These tests do not depend on real time, so two processes may share the machine. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

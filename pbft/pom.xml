@@ -8,6 +8,10 @@
   </parent>
   <artifactId>concordat-pbft</artifactId>
   <name>Concordat pbft</name>
+  <properties>
+    <!-- These tests do not depend on real time, so two processes may share the machine. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

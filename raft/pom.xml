@@ -8,6 +8,10 @@
   </parent>
   <artifactId>concordat-raft</artifactId>
   <name>Concordat raft</name>
+  <properties>
+    <!-- These tests do not depend on real time, so two processes may share the machine. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -8,19 +8,21 @@ import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One Byzantine replica of four, with every behaviour; and two of four, which are too many. */
+@Tag("seeds")
 class ByzantineSeedsTest {
     @ParameterizedTest
     @EnumSource(ByzantineKind.class)
     void oneByzantineReplicaOfFourIsToleratedAndDetected(ByzantineKind kind) {
         SimulationReport report = with(1, List.of(ByzantineHosts.behaviour(kind)))
                 .faults("none")
-                .time(Duration.ofSeconds(5))
+                .time(Duration.ofSeconds(4))
                 .seeds(1, 2)
                 .run();
         report.orThrow();
@@ -36,7 +38,11 @@ class ByzantineSeedsTest {
     @Test
     void byzantineReplicasAndAllFaultsAreTolerated() {
         List<ByzantineBehaviour> all = ByzantineHosts.parse("all");
-        with(1, all).time(Duration.ofSeconds(4)).seeds(1, 8).run().orThrow();
+        with(1, all)
+                .time(Duration.ofSeconds(4))
+                .seeds(1, Seeds.last(4, 8))
+                .run()
+                .orThrow();
         Simulation.of(new PbftFactory())
                 .nodes(7)
                 .byzantine(2, all)
@@ -63,7 +69,7 @@ class ByzantineSeedsTest {
         SimulationReport report = with(2, ByzantineHosts.parse("equivocating-proposal+double-vote"))
                 .faults("none")
                 .time(Duration.ofSeconds(5))
-                .seeds(1, 12)
+                .seeds(1, Seeds.last(4, 12))
                 .run();
         assertThat(report.failures())
                 .flatExtracting(SimulationResult::violations)

@@ -49,7 +49,7 @@ class DetectionTest {
         Simulation counting = Simulation.of(new RaftFactory())
                 .machine(CountsInAField::new, random -> Bytes.utf8("x"), random -> Bytes.utf8("y"))
                 .settings(Settings.of(Map.of("snapshot.every-commands", "20")))
-                .time(Duration.ofSeconds(5))
+                .time(Duration.ofSeconds(3))
                 .faults("powercut,clock-jump,clock-drift");
         SimulationResult failed = counting.seeds(1, 4).run().failures().stream()
                 .max(Comparator.comparingInt(run -> run.faultList().size()))

@@ -10,16 +10,18 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.raft.RaftFactory;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases depend on clocks: as long as the drift stays within the configured bound, reads are linearizable. */
+@Tag("seeds")
 class LeaseDriftTest {
     @Test
     void clocksWithinTheBoundNeverMakeAReadStale() {
-        run(new Drifting(950, 1_050), 50_000, 12).orThrow();
+        run(new Drifting(950, 1_050), 50_000, Seeds.last(4, 12)).orThrow();
     }
 
-    private static SimulationReport run(ProtocolFactory protocol, long bound, int seeds) {
+    private static SimulationReport run(ProtocolFactory protocol, long bound, long seeds) {
         Settings leases = Settings.of(Map.of("raft.lease", "true", "raft.max-clock-drift", Long.toString(bound)));
         return Simulation.of(protocol)
                 .settings(leases)

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.raft.RaftFactory;
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole clusters under all faults. To replay a failed seed: {@code sim --protocol raft --seed S --trace}. */
+@Tag("seeds")
 class SimulationSeedsTest {
     @Test
     void threeReplicasKeepEveryPromiseUnderAllFaults() {
@@ -21,7 +23,11 @@ class SimulationSeedsTest {
 
     @Test
     void fiveReplicasKeepEveryPromiseUnderAllFaults() {
-        Simulation.of(new RaftFactory()).nodes(5).seeds(1, 10).run().orThrow();
+        Simulation.of(new RaftFactory())
+                .nodes(5)
+                .seeds(1, Seeds.last(4, 10))
+                .run()
+                .orThrow();
     }
 
     /** A command waits for commands of others, but never for the backlog of one other client. */
@@ -29,7 +35,7 @@ class SimulationSeedsTest {
     void smallClientsAreServedBesideFloodsAndSlowReaders() {
         Simulation.of(new RaftFactory())
                 .faults("client-flood,slow-reader")
-                .seeds(1, 15)
+                .seeds(1, Seeds.last(4, 15))
                 .run()
                 .orThrow();
     }
