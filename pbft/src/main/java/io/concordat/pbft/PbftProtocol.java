@@ -204,7 +204,7 @@ public final class PbftProtocol implements Protocol {
             }
             requests.tick(core.view.active() ? core.view.number() : catchup.viewOfOthers());
             if (pace.tooSlow(execution.executed(), changer.requestTimeout()) && !catchup.behind()) {
-                changer.suspect(core.now());
+                changer.suspectSlow();
             }
             changer.tick(requests.oldestSince());
             agreement.proposeForwarded();

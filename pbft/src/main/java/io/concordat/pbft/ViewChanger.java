@@ -36,6 +36,7 @@ final class ViewChanger {
     private @Nullable ViewChange own;
     private @Nullable NewView begun;
     private int failed;
+    private boolean tooSlow;
     private long giveUpAt = Long.MAX_VALUE;
     private long suspectAt = Long.MAX_VALUE;
 
@@ -91,6 +92,13 @@ final class ViewChanger {
     /** The primary seems to have crashed. The view is left at {@code atNanos}, unless it connects again until then. */
     void suspect(long atNanos) {
         suspectAt = Math.min(suspectAt, atNanos);
+        tooSlow = false;
+    }
+
+    /** The primary runs, but is too slow. The view is left at this tick. */
+    void suspectSlow() {
+        suspect(core.now());
+        tooSlow = true;
     }
 
     void unsuspect() {
@@ -147,7 +155,7 @@ final class ViewChanger {
         } else if (abandoned()) {
             return primary + "has left it";
         } else if (core.now() >= suspectAt) {
-            return "the process of " + primary + "has ended";
+            return tooSlow ? primary + "orders requests too slowly" : "the process of " + primary + "has ended";
         }
         return oldestRequestSince != Long.MAX_VALUE && core.now() - oldestRequestSince > requestTimeout()
                 ? primary + "let a request wait for " + requestTimeout() / 1_000_000 + " ms"

@@ -104,7 +104,7 @@ final class ByzantineFault {
         }
     }
 
-    private void heal() throws IOException {
+    private void heal() throws IOException, InterruptedException {
         try {
             context.processes().kill(node);
             context.tools().setByzantine(node, "");

@@ -23,6 +23,8 @@ public final class FaultScheduler {
     /** A fault that leaves a quorum lasts until an operation was answered during it, but at most this long. */
     private static final Duration LONGEST_WITHOUT_ANSWER = Duration.ofSeconds(15);
 
+    private static final Duration LONGEST_CATCH_UP = Duration.ofSeconds(60);
+
     private final NemesisContext context;
     private final Listener listener;
     private final List<Timer> timers = new ArrayList<>();
@@ -169,7 +171,7 @@ public final class FaultScheduler {
         long latest = System.nanoTime() + 2 * intervals.longest.toNanos();
         while (!timer.struck
                 && failure == null
-                && System.nanoTime() - latest < 0
+                && System.nanoTime() - latest < (context.catchingUp() ? LONGEST_CATCH_UP.toNanos() : 0)
                 && !stop.await(RETRY.toNanos(), TimeUnit.NANOSECONDS)) {
             change(timer);
         }
@@ -215,10 +217,11 @@ public final class FaultScheduler {
             return;
         }
         Nemesis nemesis = timer.selection.nemesis();
-        timer.began = listener.now();
+
         context.nextFault(
                 !timer.selection.target().isEmpty(),
                 timers.stream().allMatch(each -> each.healed || !each.selection.named()));
+        timer.began = listener.now();
         try {
             timer.active = nemesis.injection()
                     .inject(context, timer.selection.draw(timer.random))

@@ -31,6 +31,8 @@ public final class NemesisContext {
     private final Clients clients;
     private final TreeSet<Integer> taken = new TreeSet<>();
     private final DamagedNodes damaged = new DamagedNodes();
+    /** A node that was started again counts towards a quorum only after it has caught up. */
+    private final DamagedNodes restarted = new DamagedNodes();
     /** Nodes that cannot reach a quorum because links are cut. */
     private final TreeSet<Integer> cutOff = new TreeSet<>();
 
@@ -136,9 +138,13 @@ public final class NemesisContext {
      * stops, and must recover later.
      */
     boolean mayLose(List<Integer> more) {
-        boolean may = away(more) <= spareNodes()
+        // Later faults may meet a node that still catches up.
+        Set<Integer> away = away(!allHadATurn);
+        boolean alone = away.isEmpty();
+        away.addAll(more);
+        boolean may = away.size() <= spareNodes()
                 || spareNodes() == 0
-                || (targetGiven && away(List.of()) == 0)
+                || (targetGiven && alone)
                 || (mayStopAll && allHadATurn);
         if (may && !more.isEmpty()) {
             mayStopAll = random.nextInt(4) == 0;
@@ -146,11 +152,13 @@ public final class NemesisContext {
         return may;
     }
 
-    private int away(List<Integer> more) {
+    private Set<Integer> away(boolean withRestarted) {
         Set<Integer> away = new TreeSet<>(taken);
         away.addAll(cutOff);
-        away.addAll(more);
-        return away.size();
+        if (withRestarted) {
+            away.addAll(restarted.nodes());
+        }
+        return away;
     }
 
     private int spareNodes() {
@@ -161,14 +169,22 @@ public final class NemesisContext {
      * @param targetGiven whether the user gave its target; else it was drawn
      * @param allHadATurn whether every fault that the user named has struck and was healed
      */
-    void nextFault(boolean targetGiven, boolean allHadATurn) {
+    void nextFault(boolean targetGiven, boolean allHadATurn) throws InterruptedException {
+        if (catchingUp()) {
+            restarted.allRecovered(cluster.status(), taken);
+        }
         this.targetGiven = targetGiven;
         this.allHadATurn = allHadATurn;
     }
 
     /** Whether enough nodes run and reach each other to serve clients. */
     boolean hasQuorum() {
-        return away(List.of()) <= spareNodes();
+        return away(true).size() <= spareNodes();
+    }
+
+    /** Whether a node that was started again had not caught up before the last attempt of a fault. */
+    boolean catchingUp() {
+        return !restarted.nodes().isEmpty();
     }
 
     /** Takes this node, if no other fault holds it. */
@@ -245,12 +261,14 @@ public final class NemesisContext {
     }
 
     /** Starts those of {@code nodes} that do not run; throws when one does not come up. */
-    void start(List<Integer> nodes) throws IOException {
+    void start(List<Integer> nodes) throws IOException, InterruptedException {
         try {
             processes().startAll(nodes, START_TIMEOUT);
         } catch (TimeoutException e) {
             throw new IOException(e.getMessage(), e);
         }
+        Map<Integer, StatusReply> status = cluster.status();
+        nodes.forEach(node -> restarted.add(node, status));
     }
 
     static String names(List<Integer> nodes) {
@@ -272,6 +290,10 @@ public final class NemesisContext {
                     .max()
                     .orElse(0);
             executedBefore.merge(node, executed, Math::max);
+        }
+
+        Set<Integer> nodes() {
+            return executedBefore.keySet();
         }
 
         /** @param down nodes whose status may be outdated */

@@ -51,6 +51,7 @@ class ShortRunTest {
                 "lock pause,transfer,client-pause byzantine,client-pause",
                 "shared-lock kill,client-crash partition,client-pause",
                 "permits partition,client-pause kill,client-crash",
+                "counter wipe,kill wipe,kill",
                 "register restart,reset,snapshot pause:leader,reset,snapshot"
             })
     void areLinearizable(String workload, String onRaft, String onPbft) throws IOException {
