@@ -39,7 +39,7 @@ class ShortRunTest {
     void oneOnEachProtocolIsLinearizable() throws IOException {
         areLinearizable(
                 run(RAFT.under("kill:leader,partition:leader"), "counter"),
-                run(PBFT.under("byzantine,client-pause"), "lock"));
+                run(PBFT.under("byzantine:double-vote,client-pause"), "lock"));
     }
 
     @Tag("nightly")
