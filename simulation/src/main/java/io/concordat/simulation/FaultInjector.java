@@ -197,21 +197,17 @@ final class FaultInjector {
     /** A Raft leader detects a pause that is longer than its election timeout, and omits it from cluster time. */
     private void pauseAll(long nanos) {
         long from = cluster.time.now();
-        List<Incarnation> paused = incarnations();
+        List<Incarnation> paused = cluster.incarnations();
         paused.forEach(each -> each.freezeUntil(from + nanos));
         if (cluster.omitsPauses()) {
             long undetected = cluster.electionNanos();
             cluster.time.after(nanos - 1, null, Activity.CONTROL, () -> {
                 // A node that has restarted meanwhile was not paused.
-                if (paused.equals(incarnations())) {
+                if (paused.equals(cluster.incarnations())) {
                     cluster.invariants.execution.pausedSince(from + undetected);
                 }
             });
         }
-    }
-
-    private List<Incarnation> incarnations() {
-        return cluster.nodes.stream().map(SimulatedNode::incarnation).toList();
     }
 
     private void restart(SimulatedNode node, int timesMore) {

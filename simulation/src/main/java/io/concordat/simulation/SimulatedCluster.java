@@ -142,6 +142,10 @@ final class SimulatedCluster implements VirtualTime.Observer, NetworkObserver {
         upgrades++;
     }
 
+    List<Incarnation> incarnations() {
+        return nodes.stream().map(SimulatedNode::incarnation).toList();
+    }
+
     /** Whether the leader omits its own pauses from cluster time. */
     boolean omitsPauses() {
         return plan.protocol.name().equals("raft");

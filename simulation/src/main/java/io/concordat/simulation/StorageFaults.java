@@ -148,13 +148,13 @@ final class StorageFaults {
     }
 
     private void restoreBackup(FaultKind kind, SimulatedNode node, Backup backup, int attempts) {
-        List<Incarnation> before = incarnations();
+        List<Incarnation> before = cluster.incarnations();
         boolean met = metByAll(node, backup);
         context.later(700, 1_500, () -> {
             if (backups.get(node.number) != backup || backup.upgrades() != cluster.upgrades()) {
                 return;
             }
-            if (met && before.equals(incarnations()) && metByAll(node, backup) && context.mayLoseState(node)) {
+            if (met && before.equals(cluster.incarnations()) && metByAll(node, backup) && context.mayLoseState(node)) {
                 context.count(kind, node);
                 backups.remove(node.number);
                 restore(node, backup.image(), false);
@@ -174,10 +174,6 @@ final class StorageFaults {
     private void stateLost(SimulatedNode node) {
         cluster.invariants.replication.stateLost(node.number);
         context.restart(node, 10, 1_000);
-    }
-
-    private List<Incarnation> incarnations() {
-        return cluster.nodes.stream().map(SimulatedNode::incarnation).toList();
     }
 
     /** Whether all others are connected to a later incarnation, and their disks record it at once. */

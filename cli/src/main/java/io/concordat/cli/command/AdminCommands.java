@@ -105,13 +105,15 @@ public final class AdminCommands {
         /** A Raft follower executes a query, even one that fails, only after all acknowledged commands. */
         private static void awaitCaughtUp(ClusterClient client, int node, Duration timeout) {
             Outcome read = ClientOptions.awaitRead(client.query(Services.prefix("health"), node, timeout), timeout);
-            if (read instanceof Outcome.Unknown
-                    || (read instanceof Outcome.Refused refused
-                            && !refused.code().equals(ErrorCode.FAILED.name()))) {
-                throw new CommandFailed(
-                        ErrorCode.NO_QUORUM,
-                        "node " + node + " has not caught up with a leader, so no snapshot was written",
-                        "all nodes running and connected");
+            String failure = "node " + node + " has not caught up with a leader, so no snapshot was written: ";
+            if (read instanceof Outcome.Refused refused && !refused.code().equals(ErrorCode.FAILED.name())) {
+                CommandFailed cause = CommandFailed.of(refused.code(), refused.message());
+                throw cause.exit() == ErrorCode.WRONG_IDENTITY.exit()
+                        ? cause
+                        : CommandFailed.of(ErrorCode.NO_QUORUM.name(), failure + refused.message());
+            }
+            if (read instanceof Outcome.Unknown unknown) {
+                throw CommandFailed.of(ErrorCode.NO_QUORUM.name(), failure + unknown.message());
             }
         }
     }

@@ -107,6 +107,18 @@ class SettingsChangeTest {
         }
     }
 
+    @Test
+    void snapshotsAreRefusedWithTheReasonWhenTheSettingWasChangedTooEarly() throws Exception {
+        try (TestCluster cluster = new TestCluster(home.resolve("early"), 1, "--set", "limits.name-bytes=256B")) {
+            cluster.text("health --timeout 20s").exits(0);
+            set(cluster, "256B", "16B");
+            assertThat(cluster.json("snapshot save --all --timeout 20s")
+                            .exits(8)
+                            .error())
+                    .containsEntry("error", "WRONG_CONFIGURATION");
+        }
+    }
+
     private static ClusterStatus.Answer answer(int node, long index, String state) {
         StatusReply status = StatusReply.newBuilder()
                 .setNode(node)
