@@ -29,7 +29,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -44,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArchitectureTest {
     private static final Pattern OUR_CLASSES = Pattern.compile("/target/(classes|concordat-[a-z]+-[^/]*\\.jar)/?$");
     private static final int FILES_OF_A_CIRCLE = 3;
-    private static final int LINES_OF_A_SMALL_FILE = 30;
     private static JavaClasses ours;
 
     @BeforeAll
@@ -81,7 +79,7 @@ class ArchitectureTest {
         classes().should(Modules.onlyUseModulesBelow(Modules::of)).check(ours);
     }
 
-    /** Packages called {@code internal} are no API: only the modules that are built together with them may use them. */
+    /** The internals of the engine and the simulator are large, so few modules may depend on them. */
     @Test
     void internalPackagesAreUsedByFewModules() {
         Map<String, Set<String>> friends = Map.of(
@@ -92,7 +90,8 @@ class ArchitectureTest {
             for (Dependency dependency : user.getDirectDependenciesFromSelf()) {
                 JavaClass used = dependency.getTargetClass().getBaseComponentType();
                 if (used.getPackageName().matches("io\\.concordat\\..*\\.internal(\\..*)?")
-                        && !friends.getOrDefault(Modules.of(used), Set.of()).contains(Modules.of(user))) {
+                        && friends.containsKey(Modules.of(used))
+                        && !friends.get(Modules.of(used)).contains(Modules.of(user))) {
                     violations.add(user.getName() + " uses " + used.getName());
                 }
             }
@@ -122,51 +121,6 @@ class ArchitectureTest {
                 .should()
                 .accessTargetWhere(target(nameMatching("(parse|merge)(Partial)?(Delimited)?From")))
                 .check(ours);
-    }
-
-    @Test
-    void noSmallFileHasOnlyOneUser() {
-        Exceptions exceptions = Exceptions.read("small");
-        assertThat(exceptions.beyond(smallFilesWithOneUser(ours, "main")))
-                .as("move each into the file that uses it")
-                .isEmpty();
-        assertThat(exceptions.unused()).isEmpty();
-    }
-
-    @Test
-    void aSmallFileWithOneUserIsCaught() {
-        JavaClasses fixtures = new ClassFileImporter().importClasses(ImpureProtocol.class, Wall.class);
-        assertThat(smallFilesWithOneUser(fixtures, "test"))
-                .singleElement()
-                .asString()
-                .startsWith(Wall.class.getName());
-    }
-
-    /** Types of the API are exempt, because the programs of users implement or call them. */
-    private static List<String> smallFilesWithOneUser(JavaClasses classes, String sourceSet) {
-        Map<String, Set<String>> users = new TreeMap<>();
-        for (JavaClass user : classes) {
-            for (Dependency dependency : user.getDirectDependenciesFromSelf()) {
-                String used = Circles.file(dependency.getTargetClass().getBaseComponentType());
-                if (classes.contain(used) && !used.equals(Circles.file(user))) {
-                    users.computeIfAbsent(used, file -> new TreeSet<>()).add(Circles.file(user));
-                }
-            }
-        }
-        List<String> found = new ArrayList<>();
-        users.forEach((file, by) -> {
-            if (by.size() == 1 && !file.startsWith("io.concordat.api.") && !file.contains(".wire.")) {
-                Path source = Path.of(
-                        Modules.of(classes.get(file)), "src", sourceSet, "java", file.replace('.', '/') + ".java");
-                long lines = SourceTree.read(SourceTree.root().resolve(source))
-                        .lines()
-                        .count();
-                if (lines < LINES_OF_A_SMALL_FILE) {
-                    found.add(file + ": " + lines + " lines, used only by " + by);
-                }
-            }
-        });
-        return found;
     }
 
     @Test

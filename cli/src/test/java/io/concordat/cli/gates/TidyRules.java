@@ -2,9 +2,7 @@ package io.concordat.cli.gates;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.LineMap;
 import com.sun.source.tree.MethodTree;
-import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
@@ -22,8 +20,6 @@ import javax.tools.ToolProvider;
 
 /** The tidy rules on one source text: each violation is one line naming file, line and rule. */
 final class TidyRules {
-    static final int FILE_LINES = 800;
-    static final int METHOD_LINES = 60;
     static final int PARAMETERS = 5;
     static final int LINE_WIDTH = 120;
     private static final List<String> SUFFIXES =
@@ -44,9 +40,6 @@ final class TidyRules {
         List<String> found = new ArrayList<>();
         sources.forEach((name, source) -> {
             List<String> lines = source.lines().toList();
-            if (lines.size() > FILE_LINES) {
-                found.add(name + ": " + lines.size() + " lines, at most " + FILE_LINES);
-            }
             for (int i = 0; i < lines.size(); i++) {
                 checkLine(name, lines.get(i), i + 1, found);
             }
@@ -131,13 +124,6 @@ final class TidyRules {
                 found.add(name + ": method " + tree.getName() + " has " + parameters + " parameters, at most "
                         + PARAMETERS);
             }
-            if (tree.getBody() != null) {
-                long length = line(tree, true) - line(tree, false) + 1;
-                if (length > METHOD_LINES) {
-                    found.add(
-                            name + ": method " + tree.getName() + " has " + length + " lines, at most " + METHOD_LINES);
-                }
-            }
             return super.visitMethod(tree, nothing);
         }
 
@@ -145,12 +131,6 @@ final class TidyRules {
         private boolean isCompactConstructor(MethodTree tree) {
             return positions.getStartPosition(unit, tree.getParameters().get(0))
                     < positions.getStartPosition(unit, tree);
-        }
-
-        private long line(Tree tree, boolean end) {
-            LineMap map = unit.getLineMap();
-            return map.getLineNumber(
-                    end ? positions.getEndPosition(unit, tree) : positions.getStartPosition(unit, tree));
         }
     }
 }

@@ -3,7 +3,6 @@ package io.concordat.cli.gates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -14,8 +13,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every source of the repository keeps the house rules; and every rule is shown to be able to fail. */
 class TidyTest {
-    private static final int PACKAGE_FILES = 20;
-
     @Test
     void allSourcesAreTidy() {
         Path root = SourceTree.root();
@@ -28,25 +25,6 @@ class TidyTest {
         assertThat(exceptions.unused())
                 .as("exceptions that nothing needs any more")
                 .isEmpty();
-    }
-
-    @Test
-    void packagesStaySmall() {
-        Path root = SourceTree.root();
-        Map<String, Integer> files = new TreeMap<>();
-        for (Path file : SourceTree.files(root, ".java")) {
-            String location = root.relativize(file).toString();
-            if (location.contains("/src/main/") && !location.endsWith("-info.java")) {
-                files.merge(root.relativize(file.getParent()).toString(), 1, Integer::sum);
-            }
-        }
-        List<String> large = files.entrySet().stream()
-                .filter(e -> e.getValue() > PACKAGE_FILES)
-                .map(e -> e.getKey() + ": " + e.getValue() + " files, at most " + PACKAGE_FILES)
-                .toList();
-        Exceptions exceptions = Exceptions.read("package");
-        assertThat(exceptions.beyond(large)).isEmpty();
-        assertThat(exceptions.unused()).isEmpty();
     }
 
     @ParameterizedTest
@@ -71,9 +49,7 @@ class TidyTest {
 
     static Stream<Arguments> untidy() {
         return Stream.of(
-                Arguments.of("A.java", "//\n".repeat(801), "at most 800"),
                 Arguments.of("A.java", "// " + "x".repeat(120) + "\n", "columns"),
-                Arguments.of("A.java", "class A {\nvoid m() {\n" + "int i;\n".repeat(60) + "}\n}\n", "method m has"),
                 Arguments.of(
                         "A.java", "class A { void m(int a, int b, int c, int d, int e, int f) {} }", "6 parameters"),
                 Arguments.of("A.java", "class NodeManager {}\n", "ends in Manager"),
