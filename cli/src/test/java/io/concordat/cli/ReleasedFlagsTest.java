@@ -1,0 +1,35 @@
+package io.concordat.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Each line of a stored list is a command of a release, followed by its flags. */
+class ReleasedFlagsTest {
+    private static final CommandLine PROGRAM = Main.whole();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ada2ab9", "067ddcb0"})
+    void everyReleasedCommandAndFlagStillExists(String release) throws IOException {
+        assertThat(Files.readAllLines(Path.of("src/test/resources/released", release, "flags.txt")))
+                .isNotEmpty()
+                .allSatisfy(ReleasedFlagsTest::exists);
+    }
+
+    private static void exists(String line) {
+        CommandLine command = PROGRAM;
+        for (String word : line.split(" ", -1)) {
+            if (word.startsWith("-")) {
+                assertThat(command.getCommandSpec().optionsMap().keySet()).contains(word);
+            } else {
+                assertThat(command.getSubcommands().keySet()).contains(word);
+                command = command.getSubcommands().get(word);
+            }
+        }
+    }
+}
