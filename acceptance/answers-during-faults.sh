@@ -8,7 +8,7 @@ STATISTICS=""
 for protocol in raft pbft; do
   for workload in counter lock; do
     run="$protocol-$workload"
-    expect "$run is linearizable" once "$run" "$CONCORDAT" jepsen run --protocol "$protocol" --workload "$workload" \
+    expect "$run is linearizable" step "$run" "$CONCORDAT" jepsen run --protocol "$protocol" --workload "$workload" \
       --nemesis kill,partition --time "${TIME}s" --out "$WORK/$run" -o json
     result=$(cat "$STATE/$run" 2> /dev/null || cat "$STATE/$run.part")
     answered=$(json ok <<< "$result")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The general adversary finds at least six of eight defects that reviews once found and no test. They are planted one at a time. Only
+# The general adversary finds at least six of eight defects in what replicas accept from others. They are planted one at a time. Only
 # a replica that changes any field looks for them (no behaviour from the catalogue), in at most 2,000 seeds each. A failed seed counts
 # only if it breaks an invariant that the defect's file names, and passes without the defect, and also without the attacks.
 # ALL=1 continues after six, which takes up to half an hour.
@@ -26,7 +26,7 @@ FOUND=0
 JUDGED=""
 for bug in $BUGS; do
   [ "$FOUND" -ge "$LEAST" ] && [ -z "${ALL:-}" ] && break
-  once "$bug" search "$bug"
+  step "$bug" search "$bug"
   JUDGED="$JUDGED $bug"
   say "$bug, $(header "$bug" "$bug"): $(cat "$STATE/$bug")"
   grep -q '^seed' "$STATE/$bug" && FOUND=$((FOUND + 1))

@@ -30,7 +30,7 @@ for nodes in 4 7; do
   for kind in $KINDS; do
     CELLS=$((CELLS + 1))
     name="$kind-$nodes"
-    expect "$kind, n=$nodes, $SEEDS seeds" once "$name" cell "$kind" "$nodes" || FAILED=$((FAILED + 1))
+    expect "$kind, n=$nodes, $SEEDS seeds" step "$name" cell "$kind" "$nodes"
     file="$STATE/$name"
     [ -f "$file" ] || { FAILED=$((FAILED + 1)); continue; }
     deviated=$(sum told "$file")
@@ -50,6 +50,6 @@ too_many() {
     --seeds 1..20 --sim-time 10s -o json 2>&1)
   [ $? = 7 ] && grep -o 'seed [0-9]* broke [a-z-]*' <<< "$out"
 }
-expect "with f+1 Byzantine replicas the invariants break" once too-many too_many
+expect "with f+1 Byzantine replicas the invariants break" step too-many too_many
 expect "it is agreement that breaks" grep -qE 'committed-forever|equal-execution|log-matching' "$STATE/too-many"
 finish "{\"cells\":$CELLS,\"tested\":$TESTED,\"seedsPerCell\":$SEEDS,\"failedCells\":$FAILED,\"brokenByTooMany\":$(wc -l < "$STATE/too-many")}"

@@ -68,12 +68,12 @@ attacked() {
 }
 
 yardstick > /dev/null
-expect "without Byzantine nodes" once faultless faultless
+expect "without Byzantine nodes" step faultless faultless
 BASE=$(json opsPerSecond < "$STATE/faultless" 2> /dev/null)
 WORST=100 SHOWN=0 ALL=0
 for kind in $KINDS; do
   ALL=$((ALL + 1))
-  expect "$kind" once "$kind" attacked "$kind" || true
+  expect "$kind" step "$kind" attacked "$kind" || true
   [ -f "$STATE/$kind" ] || continue
   rate=$(json opsPerSecond < "$STATE/$kind")
   acknowledged=$(json acknowledged < "$STATE/$kind") back=$(json readBack < "$STATE/$kind")

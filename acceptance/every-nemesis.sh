@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Every nemesis, 60 s each, on every protocol it can strike, with counter and lock: nothing invalid, nothing undecided, and
-# every nemesis has hurt something, or shown elsewhere while operations were under way (a Byzantine node in what others refuse). One
-# step per combination, so that a second call continues; a table at the end. NEMESES and PROTOCOLS choose some of them.
+# every nemesis has hurt something, or shown elsewhere while operations were under way (a Byzantine node in what others refuse).
+# A table at the end. NEMESES and PROTOCOLS choose some of them.
 . "$(dirname "$0")/lib.sh"
 TIME=$(scaled 60 15)
 SKIPS="$ROOT/jepsen/src/test/resources/expected-skips.txt"
@@ -38,7 +38,7 @@ for protocol in $PROTOCOLS; do
     HURT=0
     for workload in counter lock; do
       name="$protocol-$workload-$nemesis"
-      expect "$name" once "$name" one "$protocol" "$workload" "$nemesis"
+      expect "$name" step "$name" one "$protocol" "$workload" "$nemesis"
       line=$(cat "$STATE/$name" 2> /dev/null || cat "$STATE/$name.part")
       RUNS=$((RUNS + 1))
       case $(echo "$line" | json valid) in true) ;; false) INVALID=$((INVALID + 1)) ;; *) UNDECIDED=$((UNDECIDED + 1)) ;; esac

@@ -44,7 +44,7 @@ load_under_kills() {
 # expect_nothing_lost NODES WHOLE SECONDS: the load, judged; sets ACKNOWLEDGED READ_BACK UNKNOWN GAP KILLED LEADERS
 expect_nothing_lost() {
   local result
-  expect "load under kills ends with equal hashes" once load load_under_kills "$@"
+  expect "load under kills ends with equal hashes" step load load_under_kills "$@"
   result=$(cat "$STATE/load" 2> /dev/null || echo '{}')
   ACKNOWLEDGED=$(echo "$result" | json acknowledged)
   READ_BACK=$(echo "$result" | json readBack)
@@ -77,7 +77,7 @@ expect_short_gaps() {
   await_quiet
   new_cluster leader --nodes "$1" || exit 1
   for i in $(seq 1 "$2"); do
-    expect "leader killed, $i of $2" once "kill-$i" kill_leader "$WORK/leader" "$3"
+    expect "leader killed, $i of $2" step "kill-$i" kill_leader "$WORK/leader" "$3"
   done
   GAPS=$(cat "$STATE"/kill-* 2> /dev/null | grep -v part)
   P50=$(echo "$GAPS" | percentile 50)

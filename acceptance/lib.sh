@@ -1,16 +1,13 @@
-# Common ground of the acceptance rows; sourced, not run.
-#
-# A row takes SCALE (0.01 to 1, as first argument or environment variable), keeps finished steps under
-# target/acceptance/ROW/COMMIT-SCALE so that a second call continues where the first was interrupted, ends with one JSON
-# line on stdout and exit status 0 (shown) or 7 (refuted). Everything else goes to stderr.
+# What all acceptance scripts share; sourced, not run. README.md describes their arguments and results.
 set -u
+export LC_NUMERIC=C
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 SCALE=${1:-${SCALE:-1}}
 ROW=$(basename "$0" .sh)
-COMMIT=$(git -C "$ROOT" rev-parse --short HEAD)
-[ -n "$(git -C "$ROOT" status --porcelain 2>/dev/null)" ] && COMMIT="$COMMIT-dirty"
-STATE="$ROOT/target/acceptance/$ROW/$COMMIT-$SCALE"
-mkdir -p "$STATE"
+COMMIT=$(git -C "$ROOT" describe --always --dirty 2> /dev/null || echo unknown)
+# Emptied at every start, so that no verdict rests on an earlier run.
+STATE="$ROOT/target/acceptance/$ROW"
+rm -rf "$STATE" && mkdir -p "$STATE" || exit 1
 CONCORDAT="$ROOT/bin/concordat"
 FAILURES=()
 QUIET=true
@@ -18,6 +15,15 @@ QUIET=true
 awk -v s="$SCALE" 'BEGIN { exit !(s >= 0.01 && s <= 1) }' || { echo "SCALE is 0.01 to 1, not $SCALE" >&2; exit 2; }
 
 say() { echo "[$ROW] $*" >&2; }
+
+# needs PROGRAM...: ends with 2 if one is missing
+needs() {
+  local program
+  for program in "$@"; do
+    command -v "$program" > /dev/null || { say "needs the program $program on the PATH"; exit 2; }
+  done
+}
+needs jq
 
 # scaled FULL LEAST: FULL x SCALE rounded, but at least LEAST
 scaled() { awk -v f="$1" -v l="$2" -v s="$SCALE" 'BEGIN { n = int(f * s + 0.5); print (n < l ? l : n) }'; }
@@ -29,16 +35,16 @@ expect() {
   if "$@"; then say "ok: $what"; else say "FAILED: $what"; FAILURES+=("$what"); fi
 }
 
-# once NAME COMMAND...: runs a step unless an earlier call finished it; its stdout is kept in $STATE/NAME
-once() {
+# step NAME COMMAND...: keeps its stdout in $STATE/NAME, or in $STATE/NAME.part if it fails
+step() {
   local name=$1
   shift
-  if [ -f "$STATE/$name" ]; then return 0; fi
   if "$@" > "$STATE/$name.part"; then mv "$STATE/$name.part" "$STATE/$name"; else return 1; fi
 }
 
-# json KEY < one JSON object: the value of a top-level scalar key
-json() { sed -nE 's/.*"'"$1"'":("([^"]*)"|([^,}]*)).*/\2\3/p' | head -n 1; }
+# json_all KEY < lines: of each line that is a JSON object, the outermost value under KEY
+json_all() { jq -Rr --arg key "$1" 'fromjson? | first(.. | objects | select(has($key))) | .[$key] | tostring'; }
+json() { json_all "$1" | sed -n 1p; }
 
 # median and range of the numbers on stdin: {"median":…,"min":…,"max":…,"runs":…}
 spread() {
@@ -68,15 +74,14 @@ await_quiet() {
   QUIET=false
 }
 
-# A run of 32 free ports below the ephemeral range.
+# A run of 70 free ports below the ephemeral range.
 free_base_port() {
   local base port taken
-  taken=$(awk 'NR > 1 { split($2, a, ":"); print strtonum("0x" a[2]) }' /proc/net/tcp /proc/net/tcp6 2>/dev/null \
-    || cat /proc/net/tcp /proc/net/tcp6 | awk '{ print $2 }' | sed 's/.*://')
+  taken=$(cat /proc/net/tcp /proc/net/tcp6 2> /dev/null | sed -nE 's/^ *[0-9]+: [0-9A-F]+:([0-9A-F]{4}) .*/0x\1/p' | xargs printf '%d ')
   while :; do
     base=$((10000 + RANDOM % 20000))
     for port in $(seq "$base" $((base + 69))); do
-      case " $(echo $taken) " in *" $port "*) continue 2 ;; esac
+      case " $taken" in *" $port "*) continue 2 ;; esac
     done
     echo "$base"
     return
@@ -102,23 +107,10 @@ new_cluster() {
   "$CONCORDAT" cluster up "$dir" > /dev/null
 }
 
-# work_in DIR: a minute of commands. In young nodes the compiler takes most of the machine; what is measured afterwards is a
-# cluster that has been at work.
-work_in() {
-  "$CONCORDAT" bench --cluster "$1" --service counter --sessions 1 --payload 256 --outstanding 64 \
-    --warmup 1s --duration "$(scaled 60 2)s" -o json > /dev/null
-}
-
-# warmup_with OUTSTANDING: seconds before a measurement. One command at a time gives the compilers, the client's above all,
-# so little to go by that they are not done after 15 s: the client then cost up to twice as much.
-warmup_with() {
-  if [ "$1" = 1 ]; then scaled 45 3; else scaled 15 3; fi
-}
-
 # The node that leads, or PBFT's primary of the highest view.
 leader_of() {
-  "$CONCORDAT" status --cluster "$1" -o json 2> /dev/null | grep -E '"role":"(leader|primary)"' \
-    | sed -E 's/.*"node":([0-9]+).*"(term|view)":([0-9]+).*/\3 \1/' | sort -n | tail -n 1 | cut -d' ' -f2
+  "$CONCORDAT" status --cluster "$1" -o json 2> /dev/null \
+    | jq -s 'map(select(.group == "main" and (.role == "leader" or .role == "primary"))) | max_by(.term // .view) | .node // empty'
 }
 
 # Every node reachable, all state hashes equal.
@@ -130,11 +122,10 @@ equal_hashes() {
   [ "$(echo "$out" | json_all stateHash | sort -u | wc -l)" = 1 ] || return 1
   [ -n "$(echo "$out" | json_all stateHash | head -n 1)" ]
 }
-json_all() { sed -nE 's/.*"'"$1"'":("([^"]*)"|([^,}]*)).*/\2\3/p'; }
 
 # The machine's own yardstick, measured once per row.
 yardstick() {
-  once yardstick "$CONCORDAT" yardstick -o json > /dev/null
+  [ -f "$STATE/yardstick" ] || step yardstick "$CONCORDAT" yardstick -o json > /dev/null
   cat "$STATE/yardstick"
 }
 

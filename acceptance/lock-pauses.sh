@@ -13,11 +13,11 @@ under_load() {
   new_cluster c --nodes 3 --set snapshot.every-commands="$EVERY" || return 1
   "$CONCORDAT" bench --cluster "$DIR" --service lock --outstanding 64 --held "$HELD" --waiters "$WAITERS" \
     --warmup "$(scaled 60 10)s" --duration "${DURATION}s" --timeout 120s -o json || return 1
-  echo "{\"snapshots\":$(grep -c 'SnapshotTaking - snapshot at' "$DIR"/node-1/node.log)}"
+  echo "{\"snapshots\":$(grep -c 'snapshot at [0-9]*: .* chunks' "$DIR"/node-1/node.log)}"
 }
 
 await_quiet
-expect "pairs of locks beside $HELD held and $WAITERS waiting" once pairs under_load
+expect "pairs of locks beside $HELD held and $WAITERS waiting" step pairs under_load
 SNAPSHOTS=$(json snapshots < "$STATE/pairs")
 PAUSE=$(json longestPauseMillis < "$STATE/pairs")
 expect "snapshots were taken (${SNAPSHOTS:-none})" test "${SNAPSHOTS:-0}" -ge 3

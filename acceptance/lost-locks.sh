@@ -118,12 +118,12 @@ DIR="$WORK/locks"
 export CONCORDAT_CLUSTER="$DIR"
 new_cluster locks --nodes 3 2> /dev/null || exit 1
 for round in $(seq "$ROUNDS"); do
-  expect "paused holder $round is refused and notified" once "paused-$round" paused_holder "$round"
-  expect "quorum lost $round: ended in time" once "quorum-$round" quorum_lost "$round"
-  expect "node killed $round: continues" once "killed-$round" node_killed "$round"
-  expect "Ctrl-C $round: the child's status" once "int-$round" interrupted "int-$round" INT "trap 'exit 42' INT" 42
-  expect "TERM $round: ended by it" once "term-$round" interrupted "term-$round" TERM "true" 143
-  expect "TERM ignored $round: killed" once "ignored-$round" interrupted "ignored-$round" TERM "trap '' TERM INT" 137
+  expect "paused holder $round is refused and notified" step "paused-$round" paused_holder "$round"
+  expect "quorum lost $round: ended in time" step "quorum-$round" quorum_lost "$round"
+  expect "node killed $round: continues" step "killed-$round" node_killed "$round"
+  expect "Ctrl-C $round: the child's status" step "int-$round" interrupted "int-$round" INT "trap 'exit 42' INT" 42
+  expect "TERM $round: ended by it" step "term-$round" interrupted "term-$round" TERM "true" 143
+  expect "TERM ignored $round: killed" step "ignored-$round" interrupted "ignored-$round" TERM "trap '' TERM INT" 137
 done
 most() { cat "$STATE/$1"-[0-9]* | json_all "$2" | sort -g | tail -n 1; }
 finish "{\"rounds\":$ROUNDS,\"leaseMillis\":${TTL}000,\"mostNextAfterMillis\":$(most paused nextAfterMillis),\"mostEndedAfterQuorumLostMillis\":$(most quorum endedAfterMillis),\"mostEndedAfterSignalMillis\":$(most int endedAfterMillis)}"

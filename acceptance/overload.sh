@@ -48,16 +48,12 @@ at_least() { awk -v a="$1" -v b="$2" 'BEGIN { exit !(a >= b) }'; }
 
 await_quiet
 yardstick > /dev/null
-if [ ! -f "$STATE/over" ] || [ ! -f "$STATE/after" ]; then
-  rm -f "$STATE"/peak-* "$STATE/over" "$STATE/after"
-  new_cluster over --nodes 3 --set jvm.heap=256MiB 2> /dev/null || exit 1
-  for run in $(seq "$RUNS"); do expect "peak $run" once "peak-$run" closed "$(scaled 15 5)"; done
-  PEAK=$(json_all opsPerSecond < <(cat "$STATE"/peak-*) | percentile 50)
-  expect "overload: nothing lost" once over overload "$(awk -v p="$PEAK" 'BEGIN { printf "%d", 10 * p }')"
-  expect "after it" once after closed 5
-  "$CONCORDAT" status --cluster "$DIR" -o json > "$STATE/status"
-fi
+new_cluster over --nodes 3 --set jvm.heap=256MiB 2> /dev/null || exit 1
+for run in $(seq "$RUNS"); do expect "peak $run" step "peak-$run" closed "$(scaled 15 5)"; done
 PEAK=$(json_all opsPerSecond < <(cat "$STATE"/peak-*) | percentile 50)
+expect "overload: nothing lost" step over overload "$(awk -v p="$PEAK" 'BEGIN { printf "%d", 10 * p }')"
+expect "after it" step after closed 5
+"$CONCORDAT" status --cluster "$DIR" -o json > "$STATE/status"
 OVER=$(json opsPerSecond < "$STATE/over")
 AFTER=$(json opsPerSecond < "$STATE/after")
 MEMORY=""

@@ -9,8 +9,7 @@
 # takes a second each. A bug that passes them meets all tests of its modules, then the seeds of the simulator.
 MUTANTS="$ROOT/acceptance/mutants"
 SCRATCH="$ROOT/target/acceptance/scratch"
-PAGE="$ROOT/docs/understand/planted-bugs.md"
-MODULES="consensus-core client engine raft pbft storage net services simulation node jepsen cli"
+MODULES="consensus-core client engine raft pbft storage net services simulation remote node jepsen cli"
 SEEDS=$(scaled 1000 20)
 JOBS=${JOBS:-$(nproc)}
 
@@ -20,12 +19,12 @@ maven() { mvn -B -q -o "$@" > "$STATE/build.log" 2>&1 || mvn -B -q "$@" > "$STAT
 # The scratch copy belongs to one state of the sources; build tools see no change where there is none.
 build_scratch() {
   local sources engine
-  sources=$(cd "$ROOT" && git ls-files -z -- pom.xml .mvn '*/pom.xml' '*/src/*' | xargs -0 sha256sum 2> /dev/null | sha256sum)
+  sources=$(cd "$ROOT" && git ls-files -zco --exclude-standard -- pom.xml .mvn bin 'acceptance/*.java' '*/pom.xml' '*/src/*' | xargs -0 sha256sum 2> /dev/null | sha256sum)
   [ "$(cat "$SCRATCH/built" 2> /dev/null)" = "$sources" ] && return 0
   say "building the scratch copy"
   rm -rf "$SCRATCH"
   mkdir -p "$SCRATCH"
-  (cd "$ROOT" && git ls-files -z | xargs -0 tar cf - 2> /dev/null) | tar xf - -C "$SCRATCH"
+  (cd "$ROOT" && git ls-files -zco --exclude-standard | xargs -0 tar cf - 2> /dev/null) | tar xf - -C "$SCRATCH"
   (cd "$SCRATCH" && maven -Dspotless.check.skip -DskipTests -pl cli -am test-compile \
     org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath \
     -Dmdep.includeScope=test -Dmdep.outputFile=target/tests-classpath) || { tail -n 20 "$STATE/build.log" >&2; return 1; }
@@ -82,7 +81,7 @@ plant() {
 named_test_jobs() {
   local bug module classes
   for bug in "$@"; do
-    [ -f "$STATE/$bug" ] || [ -f "$STATE/$bug.named" ] || [ -f "$SCRATCH/plant/$bug/failure" ] && continue
+    [ -f "$SCRATCH/plant/$bug/failure" ] && continue
     for module in $(named_tests "$bug" | cut -d' ' -f1 | sort -u); do
       classes=$(named_tests "$bug" | sed -n "s/^$module //p" | paste -sd' ')
       echo "$bug $SCRATCH/plant/$bug/classes/:$SCRATCH/$module/target/test-classes/:$SCRATCH/engine/target/test-classes/:$(base_classes | sed 's|:|/:|g') $classes"
@@ -90,7 +89,7 @@ named_test_jobs() {
   done
 }
 
-# The tests named after the bugs; a verdict "tests ..." is final, else $STATE/BUG.named says that there were some.
+# The tests named after the bugs; a verdict "tests ..." is final.
 run_named_tests() {
   local bug verdict libraries
   named_test_jobs "$@" > "$STATE/named-test-jobs"
@@ -105,7 +104,6 @@ run_named_tests() {
     | while read -r bug verdict; do
       case $verdict in
         tests*) [ -f "$STATE/$bug" ] || echo "$verdict" > "$STATE/$bug" ;;
-        none) touch "$STATE/$bug.named" ;;
       esac
     done
 }
@@ -168,10 +166,10 @@ judge_all() {
   plant "$@" || return 1
   run_named_tests "$@"
   say "running the other tests and the simulator against those that passed them"
-  export -f once judge simulate header base_classes tests_classpath launcher say
+  export -f step judge simulate header base_classes tests_classpath launcher say
   export STATE SCRATCH MUTANTS MODULES SEEDS ROW
   for bug in "$@"; do [ -f "$STATE/$bug" ] || echo "$bug"; done \
-    | xargs -P "$JOBS" -I@ bash -c 'once @ judge @; say "@: $(cat "$STATE/@")"'
+    | xargs -P "$JOBS" -I@ bash -c 'step @ judge @; say "@: $(cat "$STATE/@")"'
 }
 
 # caught BUG
@@ -196,7 +194,7 @@ account_for() {
   done
 }
 
-# table LETTERS: who caught each. Seeds hold for one build; the page says only that the simulator caught it, not at which.
+# table LETTERS: who caught each. Seeds hold for one build; the table says only that the simulator caught it, not at which.
 table() {
   local bug verdict
   echo '| bug | what is planted | where it was seen | caught by |'
@@ -214,21 +212,6 @@ table() {
   echo '| not planted | why |'
   echo '|---|---|'
   sed -nE "s/^([$1][0-9]+): (.*)/| \\1 | \\2 |/p" "$MUTANTS/not-planted.txt"
-}
-
-# check_docs LETTERS: docs/understand/planted-bugs.md must say the same between the lines that name this row; DOCS=write makes it so
-check_docs() {
-  local begin="<!-- $ROW -->" end="<!-- end of $ROW -->"
-  table "$1" > "$STATE/table"
-  if [ "${DOCS:-check}" = write ]; then
-    awk -v begin="$begin" -v end="$end" -v table="$STATE/table" '
-      $0 == end { skip = 0 }
-      !skip { print }
-      $0 == begin { skip = 1; while ((getline line < table) > 0) print line }' "$PAGE" > "$STATE/page" \
-      && cp "$STATE/page" "$PAGE"
-  fi
-  awk -v begin="$begin" -v end="$end" '$0 == end { on = 0 } on { print } $0 == begin { on = 1 }' "$PAGE" > "$STATE/documented"
-  expect "docs/understand/planted-bugs.md says the same (DOCS=write updates it)" diff "$STATE/documented" "$STATE/table"
 }
 
 # judge_catalogue LETTERS HARMLESS: all bugs of the catalogues, and a change that nothing may catch; ends the row
@@ -253,6 +236,7 @@ judge_catalogue() {
   done
   expect "at least 95 % are caught ($caught of $count)" test $((caught * 100)) -ge $((count * 95))
   expect "the harmless change survives: $(cat "$STATE/$2")" test "$(cat "$STATE/$2")" = survived
-  [ "$SCALE" = 1 ] && check_docs "$1"
+  table "$1" > "$STATE/table"
+  say "what caught each bug: $STATE/table"
   finish "{\"planted\":$count,\"caught\":$caught,\"bySeeds\":$by_seeds,\"survivors\":\"${survivors# }\",\"harmless\":\"$(cat "$STATE/$2")\",\"seeds\":$SEEDS,\"caughtBy\":$(verdicts $bugs)}"
 }

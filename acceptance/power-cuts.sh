@@ -7,7 +7,7 @@ SINGLE=$(scaled 200 5) WHOLE=$(scaled 50 5)
 REAL=$(scaled 30 3) KILLS=$(scaled 100 5)
 PER_ROUND=5
 
-fired() { grep -o '"faultsFired":{[^}]*}' <<< "$1" | json "$2"; }
+fired() { jq --arg fault "$2" '.faultsFired[$fault] // 0' <<< "$1"; }
 
 # The simulator decides when power fails, so seeds are added until it failed often enough.
 simulated() {
@@ -84,7 +84,7 @@ rounds() {
   local name=$1 left=$2 harm=$3 dir=$4 n=1 times
   while [ "$left" -gt 0 ]; do
     times=$((left < PER_ROUND ? left : PER_ROUND))
-    expect "$name, round $n ($times times): nothing acknowledged is lost" once "$name-$n" round "$dir" "$times" "$harm"
+    expect "$name, round $n ($times times): nothing acknowledged is lost" step "$name-$n" round "$dir" "$times" "$harm"
     left=$((left - times))
     n=$((n + 1))
   done
@@ -130,8 +130,8 @@ sealed_without_sync() {
   "$CONCORDAT" cluster down "$dir" > /dev/null
 }
 
-expect "$SINGLE single and $WHOLE whole-cluster power cuts in the simulator" once simulated simulated
-expect "with sync off the simulator sees loss" once simulated-without-sync simulated_without_sync
+expect "$SINGLE single and $WHOLE whole-cluster power cuts in the simulator" step simulated simulated
+expect "with sync off the simulator sees loss" step simulated-without-sync simulated_without_sync
 REAL_TEXT="\"not shown: needs root, loop devices, mkfs.ext4, perl\""
 if power_possible; then
   ALL=$(((REAL + 2) / 3))
@@ -139,16 +139,16 @@ if power_possible; then
   rounds power-one $((REAL - ALL)) cut_one "$WORK/real"
   rounds power-all "$ALL" cut_all "$WORK/real"
   "$CONCORDAT" cluster down "$WORK/real" > /dev/null
-  expect "with sync off acknowledged writes are lost on ext4" once real-without-sync real_without_sync
-  expect "after a clean stop with sync off a power cut takes nothing" once sealed-without-sync sealed_without_sync
+  expect "with sync off acknowledged writes are lost on ext4" step real-without-sync real_without_sync
+  expect "after a clean stop with sync off a power cut takes nothing" step sealed-without-sync sealed_without_sync
   REAL_TEXT="{\"cuts\":$REAL,\"wholeCluster\":$ALL}"
 else
   say "SKIPPED, LOUDLY: no power cuts on a real filesystem here"
 fi
 new_cluster c --nodes 3 || exit 1
 rounds kill "$KILLS" kill_one "$WORK/c"
-ACKNOWLEDGED=$(cat "$STATE"/power-*[0-9] "$STATE"/kill-*[0-9] 2> /dev/null | json_all acknowledged | paste -sd+ | bc)
-READ=$(cat "$STATE"/power-*[0-9] "$STATE"/kill-*[0-9] 2> /dev/null | json_all readBack | paste -sd+ | bc)
+ACKNOWLEDGED=$(cat "$STATE"/power-*[0-9] "$STATE"/kill-*[0-9] 2> /dev/null | json_all acknowledged | jq -s 'add // 0')
+READ=$(cat "$STATE"/power-*[0-9] "$STATE"/kill-*[0-9] 2> /dev/null | json_all readBack | jq -s 'add // 0')
 LOST=$((${ACKNOWLEDGED:-0} - ${READ:-0}))
 expect "acknowledged writes lost ($LOST) is 0" test "$LOST" = 0
 UNSYNCED_ACK=$(json acknowledged 2> /dev/null < "$STATE/real-without-sync")

@@ -2,7 +2,7 @@
 # A Prometheus server scrapes three nodes while the leader is killed: its query results show the change of leader, the lag and
 # the duration of synced writes. Needs the program prometheus (Debian: apt-get install prometheus).
 . "$(dirname "$0")/lib.sh"
-command -v prometheus > /dev/null || { say "there is no prometheus; install the Debian package of that name"; exit 2; }
+needs prometheus curl
 new_cluster c --nodes 3 --set http.enabled=true || exit 1
 DIR="$WORK/c"
 PORT=$(($(free_base_port) + 60))

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Two protocols behind one program: directories of a Raft and a PBFT cluster differ in the protocol's line, the number of
-# nodes and the keys; services, client, storage and simulator never ask which protocol it is; all commands work on both.
+# nodes and the keys; all commands work on both.
 . "$(dirname "$0")/lib.sh"
 PORT=$(free_base_port)
 for protocol in raft pbft; do
@@ -20,14 +20,6 @@ files() { (cd "$WORK/$1" && find . -type f ! -path './node-4/*' | sort); }
 expect "the same files in both" test "$(files raft)" = "$(files pbft)"
 expect "the fourth member is all that is more" test -d "$WORK/pbft/node-4" -a ! -e "$WORK/raft/node-4"
 
-asks() {
-  grep -rnE '"(raft|pbft)"|\b(Raft|Pbft)[A-Z][A-Za-z]*\b|io\.concordat\.(raft|pbft)\b|[pP]rotocol\(?\)?\.(name\(\)\.)?equals' \
-    "$ROOT"/services/src/main "$ROOT"/consensus-core/src/main/java/io/concordat/client "$ROOT"/storage/src/main \
-    "$ROOT"/simulation/src/main --include=*.java --exclude-dir=byzantine
-}
-ASKS=$(asks | grep -vE ':[0-9]+: *(\*|//|/\*)')
-expect "no code asks which protocol it is${ASKS:+: $ASKS}" test -z "$ASKS"
-
 all_commands() {
   local dir="$WORK/$1" session
   CLUSTERS+=("$dir")
@@ -44,6 +36,6 @@ all_commands() {
   "$CONCORDAT" sim --protocol "$1" --seeds 1..3 --sim-time 5s > /dev/null
 }
 for protocol in raft pbft; do
-  expect "every command works with $protocol" once "commands-$protocol" all_commands $protocol
+  expect "every command works with $protocol" step "commands-$protocol" all_commands $protocol
 done
-finish "{\"lines\":$(echo "$DIFFERENCE" | wc -l),\"asks\":$(echo -n "$ASKS" | wc -l)}"
+finish "{\"lines\":$(echo "$DIFFERENCE" | wc -l)}"

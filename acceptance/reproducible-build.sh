@@ -9,7 +9,7 @@ build() {
     && find . -path '*/target/concordat-*.jar' -exec sha256sum {} + | sort -k 2)
 }
 
-expect "the first build" once first build first
-expect "the second build" once second build second
+expect "the first build" step first build first
+expect "the second build" step second build second
 expect "equal jars" cmp "$STATE/first" "$STATE/second"
 finish "{\"jars\":$(wc -l < "$STATE/first")}"

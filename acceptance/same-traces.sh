@@ -8,8 +8,6 @@ AFTER=$(git -C "$ROOT" rev-parse --short "${AFTER:-HEAD}") || exit 2
 SEEDS=$(scaled 1000 20)
 # Faults begin after half a second. In much shorter runs most seeds have none.
 TIME=${TIME:-3s}
-STATE="$ROOT/target/acceptance/$ROW/$BEFORE-$AFTER-$SEEDS-$TIME"
-mkdir -p "$STATE"
 
 # traces COMMIT PROTOCOL: "FAILURES HASH" of its seeds
 traces() {
@@ -26,7 +24,7 @@ traces() {
 STATISTICS=""
 for protocol in raft pbft; do
   for commit in "$BEFORE" "$AFTER"; do
-    once "$protocol-$commit" traces "$commit" "$protocol" || { say "no traces of $commit"; exit 1; }
+    step "$protocol-$commit" traces "$commit" "$protocol" || { say "no traces of $commit"; exit 1; }
   done
   expect "$protocol: $BEFORE $(cat "$STATE/$protocol-$BEFORE"), $AFTER $(cat "$STATE/$protocol-$AFTER")" \
     cmp -s "$STATE/$protocol-$BEFORE" "$STATE/$protocol-$AFTER"

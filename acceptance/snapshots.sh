@@ -59,10 +59,10 @@ restarts() {
 }
 
 await_quiet
-expect "a follower away for $AWAY commands returns" once away returns
+expect "a follower away for $AWAY commands returns" step away returns
 GAP=$(json longestGapMillis < "$STATE/away")
 expect "longest gap meanwhile (${GAP:-unknown} ms) <= 1000 ms" test "${GAP:-9999}" -le 1000
-expect "a restart with a log of $LOG_MIB MiB" once restart restarts
+expect "a restart with a log of $LOG_MIB MiB" step restart restarts
 RESTART=$(json restartMillis < "$STATE/restart")
 expect "serves after ${RESTART:-unknown} ms <= 5000 ms" test "${RESTART:-99999}" -le 5000
 finish "{\"away\":$(cat "$STATE/away" 2> /dev/null || echo null),\"restart\":$(cat "$STATE/restart" 2> /dev/null || echo null),\"yardstick\":$(yardstick)}"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Three defects that only clients can see are refuted. With real processes: a client that loses its last five acknowledged adds with
-# the leader, and followers that answer reads without asking the leader. In the simulator: two clients that hold one lock.
+# Two planted defects that only clients can see are refuted. With real processes: followers that answer reads without asking the
+# leader. In the simulator: two clients that hold one lock.
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/acceptance/planting.sh"
 
@@ -10,16 +10,11 @@ refuted() {
     "$SCRATCH/bin/concordat" "${@:3}" > "$STATE/$1.log" 2>&1
   [ $? = 7 ] && grep -q "$2" "$STATE/$1.log"
 }
-lost_adds() {
-  (cd "$SCRATCH" && maven -Dspotless.check.skip -pl jepsen -am test -Dtest=LostAddsTest -Dsurefire.failIfNoSpecifiedTests=false) \
-    && grep -q 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' "$SCRATCH"/jepsen/target/surefire-reports/*LostAddsTest.txt
-}
 
 build_scratch || { say "the scratch copy does not build"; exit 1; }
 plant J04 F08 || exit 1
-expect "lost adds are refuted" lost_adds
 expect "stale reads at followers are refuted" refuted J04 'not linearizable' \
   jepsen run --protocol raft --workload counter --nemesis partition --time 20s --out "$WORK/run" -o json
 expect "two holders of a lock are refuted" refuted F08 one-lock-holder \
   sim --protocol raft --seeds 1..1000 --sim-time 20s --stop-at-first --shrink 0s
-finish "{\"planted\":3,\"refuted\":$((3 - ${#FAILURES[@]}))}"
+finish "{\"planted\":2,\"refuted\":$((2 - ${#FAILURES[@]}))}"

@@ -29,7 +29,7 @@ expect "unknown config key names the nearest" refused 2 'election-timeout' \
   "$CONCORDAT" init "$WORK/x" --protocol raft --set raft.election-timout=1s
 expect "bad value" refused 2 'election-timeout' "$CONCORDAT" init "$WORK/x" --protocol raft --set raft.election-timeout=soon
 expect "unknown protocol" refused 2 'paxos' "$CONCORDAT" init "$WORK/x" --protocol paxos
-expect "CAS mismatch" refused 5 'CAS_MISMATCH|' "$CONCORDAT" counter cas hits 77 78 --cluster "$DIR"
+expect "CAS mismatch" refused 5 'CAS_MISMATCH' "$CONCORDAT" counter cas hits 77 78 --cluster "$DIR"
 expect "second process on one directory names the pid" refused 1 "$(cat "$DIR/node-1/pid")" "$CONCORDAT" node "$DIR/node-1"
 expect "cluster serves" serves
 
