@@ -14,15 +14,13 @@ import org.junit.jupiter.api.Test;
 /** A reader finds what the sources and documents refer to. */
 class CitationsTest {
     private static final Pattern DOCUMENT = Pattern.compile("(?<![\\w/.-])[\\w/.-]+\\.md\\b|(design|anchors) §");
-    /** Its rows name documents of other projects. */
-    private static final String PLANTED = "planted-bugs.md";
 
     @Test
     void F44_everyCitedDocumentExists() {
         Path root = SourceTree.root();
         List<String> missing = new ArrayList<>();
         for (Path file : SourceTree.files(root, ".java", ".proto", ".md", ".sh")) {
-            if (file.endsWith(PLANTED) || file.endsWith("CitationsTest.java")) {
+            if (file.endsWith("CitationsTest.java")) {
                 continue;
             }
             Matcher cited = DOCUMENT.matcher(SourceTree.read(file));
