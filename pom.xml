@@ -73,9 +73,11 @@
     <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and more "seeds". -->
     <test.groups />
     <test.nightly>false</test.nightly>
-    <!-- Error Prone's errors and NullAway fail every build. Its warnings fail none and take a minute, so they are nightly. -->
-    <main.source.checks>-XepDisableAllWarnings</main.source.checks>
-    <test.source.checks>-XepDisableAllWarnings -Xep:NullAway:OFF</test.source.checks>
+    <test.sizes />
+    <!-- Error Prone's errors and NullAway fail every build. Its warnings take a minute; the profile "lint" computes them. -->
+    <source.warnings>-XepDisableAllWarnings</source.warnings>
+    <main.source.checks>-Xplugin:ErrorProne ${source.warnings} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire</main.source.checks>
+    <test.source.checks>-Xplugin:ErrorProne ${source.warnings} -Xep:NullAway:OFF</test.source.checks>
     <test.excluded.groups>nightly</test.excluded.groups>
   </properties>
   <dependencyManagement>
@@ -283,7 +285,7 @@
           <version>3.5.4</version>
           <configuration>
             <rerunFailingTestsCount>0</rerunFailingTestsCount>
-            <argLine>-Xmx1g -Dconcordat.nightly=${test.nightly} ${test.jvm.speed} ${test.jvm.arguments}</argLine>
+            <argLine>-Xmx1g -Dconcordat.nightly=${test.nightly} ${test.sizes} ${test.jvm.speed} ${test.jvm.arguments}</argLine>
             <environmentVariables>
               <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.jvm.speed}</CONCORDAT_NODE_OPTIONS>
             </environmentVariables>
@@ -325,7 +327,9 @@
           <compilerArgs>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire ${main.source.checks}</arg>
+            <arg>${main.source.checks}</arg>
+            <arg>-Xmaxwarns</arg>
+            <arg>1000</arg>
             <arg>-parameters</arg>
           </compilerArgs>
           <annotationProcessorPaths>
@@ -350,7 +354,9 @@
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${test.source.checks}</arg>
+                <arg>${test.source.checks}</arg>
+                <arg>-Xmaxwarns</arg>
+                <arg>1000</arg>
                 <arg>-parameters</arg>
               </compilerArgs>
             </configuration>
@@ -434,14 +440,20 @@
         </plugins>
       </build>
     </profile>
+    <!-- .ci/run fails on new warnings. InlineMeSuggester would put Error Prone's annotations into the API. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <source.warnings>-Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:InlineMeSuggester:OFF -Xep:DefaultLocale:WARN</source.warnings>
+      </properties>
+    </profile>
     <profile>
       <id>nightly</id>
       <properties>
         <test.groups>nightly | seeds</test.groups>
         <test.nightly>true</test.nightly>
         <test.jvm.speed />
-        <main.source.checks>-Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF</main.source.checks>
-        <test.source.checks>-Xep:NullAway:OFF</test.source.checks>
+        <test.sizes>-Dconcordat.fuzz=1000000 -Dconcordat.schedules=1000000 -Dconcordat.limiter.seconds=30 -Dexamples.seeds=50</test.sizes>
         <test.excluded.groups />
       </properties>
     </profile>

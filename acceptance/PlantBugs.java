@@ -23,6 +23,8 @@ import javax.tools.ToolProvider;
  * moves no bug; it must be found exactly once.
  *
  * <p>Usage: java PlantBugs SOURCES OUT CLASSPATH BUG-FILE...
+ *
+ * <p>{@code java PlantBugs --check SOURCES BUG-FILE...} compiles nothing and prints the bugs that do not apply.
  */
 final class PlantBugs {
     private record Change(String path, String find, String replacement) {}
@@ -46,6 +48,12 @@ final class PlantBugs {
     }
 
     public static void main(String[] args) throws IOException {
+        if (args[0].equals("--check")) {
+            for (int i = 2; i < args.length; i++) {
+                new PlantBugs(Path.of(args[1]), "").check(Path.of(args[i]));
+            }
+            return;
+        }
         PlantBugs planting = new PlantBugs(Path.of(args[0]), args[2]);
         for (int i = 3; i < args.length; i++) {
             Path file = Path.of(args[i]);
@@ -73,11 +81,7 @@ final class PlantBugs {
 
     private void plant(String bug, Path bed) throws IOException {
         try {
-            Map<String, String> changed = new LinkedHashMap<>();
-            for (Change change : parse(bug)) {
-                String before = changed.containsKey(change.path()) ? changed.get(change.path()) : source(change.path());
-                changed.put(change.path(), apply(change, before));
-            }
+            Map<String, String> changed = changedSources(bug);
             List<Path> files = new ArrayList<>();
             for (var file : changed.entrySet()) {
                 Path copy = bed.resolve("sources").resolve(file.getKey());
@@ -95,6 +99,23 @@ final class PlantBugs {
         } catch (DoesNotApply e) {
             Files.writeString(bed.resolve("failure"), e.getMessage() + "\n");
         }
+    }
+
+    private void check(Path bug) throws IOException {
+        try {
+            changedSources(Files.readString(bug));
+        } catch (DoesNotApply e) {
+            System.out.println(bug.getFileName() + " " + e.getMessage());
+        }
+    }
+
+    private Map<String, String> changedSources(String bug) throws DoesNotApply, IOException {
+        Map<String, String> changed = new LinkedHashMap<>();
+        for (Change change : parse(bug)) {
+            String before = changed.containsKey(change.path()) ? changed.get(change.path()) : source(change.path());
+            changed.put(change.path(), apply(change, before));
+        }
+        return changed;
     }
 
     private String source(String path) throws DoesNotApply, IOException {

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The examples' state machines under simulated faults: crashes, power cuts, partitions, damaged disks. */
+@Tag("seeds")
 class ExamplesTest {
     private static final int SEEDS = Integer.getInteger("examples.seeds", 3);
 

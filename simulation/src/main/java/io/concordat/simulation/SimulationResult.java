@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The result of one seed.
@@ -36,7 +37,7 @@ public record SimulationResult(
     public record InjectedFault(int number, String what, long atNanos) {
         @Override
         public String toString() {
-            return "%.3f s: %s".formatted(atNanos / 1e9, what);
+            return String.format(Locale.ROOT, "%.3f s: %s", atNanos / 1e9, what);
         }
     }
 
@@ -44,7 +45,7 @@ public record SimulationResult(
     public record Violation(String invariant, String message, long atNanos) {
         @Override
         public String toString() {
-            return "%s at %.6f s: %s".formatted(invariant, atNanos / 1e9, message);
+            return String.format(Locale.ROOT, "%s at %.6f s: %s", invariant, atNanos / 1e9, message);
         }
     }
 }

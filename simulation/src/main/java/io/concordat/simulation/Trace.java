@@ -1,6 +1,7 @@
 package io.concordat.simulation;
 
 import java.io.PrintStream;
+import java.util.Locale;
 
 /** Receives one line per event of a simulation, for people who replay a seed. */
 public interface Trace {
@@ -28,8 +29,8 @@ public interface Trace {
         out.println("# who        1..N a node, above N a client, 0 the world (network, disks, faults)");
         out.println("# what       loop timer pool connect deliver client disk fault workload control: what ran");
         out.println("#            send role write apply execute answer attack: what it did");
-        out.printf("%-12s %-4s %-10s %s%n", "seconds", "who", "what", "detail");
+        out.printf(Locale.ROOT, "%-12s %-4s %-10s %s%n", "seconds", "who", "what", "detail");
         return (nanos, process, what, detail) ->
-                out.printf("%12.6f %4d %-10s %s%n", nanos / 1e9, process, what, detail);
+                out.printf(Locale.ROOT, "%12.6f %4d %-10s %s%n", nanos / 1e9, process, what, detail);
     }
 }

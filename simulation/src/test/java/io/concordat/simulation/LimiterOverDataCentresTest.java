@@ -25,12 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * One limit for three data centres, 80 ms apart: a node and a client in each, and more demand than the limit permits.
  * The leader is killed once. The clients together never exceed the limit.
  */
+@Tag("seeds")
 class LimiterOverDataCentresTest {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;

@@ -23,9 +23,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -205,7 +207,8 @@ public final class JepsenCommand {
         }
 
         private Path directory() throws IOException {
-            String now = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now());
+            String now = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
+                    .format(LocalDateTime.now(ZoneId.systemDefault()));
             Path chosen = out != null ? out : Path.of("jepsen", protocol + "-" + workload + "-" + now);
             ClusterInit.requireNew(chosen);
             return chosen;
@@ -216,9 +219,15 @@ public final class JepsenCommand {
             result.reasons().forEach(reason -> out.append(reason).append('\n'));
             result.counts()
                     .forEach((word, count) -> out.append(String.format(
+                            Locale.ROOT,
                             "%-16s fired %3d times, %5d operations failed, %5d were slow, %5d other signs, %5d answered"
                                     + " meanwhile%n",
-                            word, count.fired(), count.failed(), count.slow(), count.signs(), count.answered())));
+                            word,
+                            count.fired(),
+                            count.failed(),
+                            count.slow(),
+                            count.signs(),
+                            count.answered())));
             return out.append(Json.of(result.summary())).toString();
         }
     }

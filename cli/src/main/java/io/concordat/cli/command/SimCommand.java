@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -274,7 +275,7 @@ public final class SimCommand extends ResultCommand {
         result.put("wallSeconds", wall);
         result.put("events", report.events());
         result.put("invariantChecks", report.invariantChecks());
-        result.put("traceHash", String.format("%016x", report.traceHash()));
+        result.put("traceHash", String.format(Locale.ROOT, "%016x", report.traceHash()));
         // Also the faults that never fired, with a zero.
         Map<String, Long> fired = new TreeMap<>();
         FaultKind.parse(faults).forEach(kind -> fired.put(kind.word(), 0L));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every engine against brute force, on small random histories of every model, with lost and wrong answers.
  * -Dconcordat.fuzz=N sets the number of histories over all models.
  */
+@Tag("seeds")
 class EnginesAgreeTest {
     private static final int HISTORIES = Integer.getInteger("concordat.fuzz", 34_000);
     private static final long SEED = Long.getLong("concordat.fuzz.seed", 1);

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The machine against plain rules that try every future. Longer with -Dconcordat.schedules, .schedules.seed. */
+@Tag("seeds")
 class SchedulesTest {
     private static final long SEEDS = Long.getLong("concordat.schedules", 4_000);
     private static final long FIRST = Long.getLong("concordat.schedules.seed", 1);

@@ -1,0 +1,50 @@
+package io.concordat.cli.gates;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The acceptance scripts run rarely, so the build checks what would break them unnoticed. */
+class AcceptanceFilesTest {
+    private static final Path ACCEPTANCE = SourceTree.root().resolve("acceptance");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z0-9-]+)` \\| [0-9.]+ \\|");
+
+    @Test
+    void theIndexNamesEveryScript() {
+        List<Path> indexed = ROW.matcher(SourceTree.read(ACCEPTANCE.resolve("README.md")))
+                .results()
+                .map(row -> ACCEPTANCE.resolve(row.group(1) + ".sh"))
+                .toList();
+        assertThat(SourceTree.files(ACCEPTANCE, ".sh"))
+                .filteredOn(script -> SourceTree.read(script).startsWith("#!"))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(indexed)
+                .allMatch(Files::isExecutable);
+    }
+
+    @Test
+    void everyPlantedBugStillApplies(@TempDir Path home) throws IOException, InterruptedException {
+        Path control = Files.writeString(home.resolve("control.bug"), "--- LICENSE\n<<<\nno such text\n===\n>>>\n");
+        ProcessBuilder check = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                ACCEPTANCE.resolve("PlantBugs.java").toString(),
+                "--check",
+                SourceTree.root().toString());
+        SourceTree.files(ACCEPTANCE, ".bug").forEach(bug -> check.command().add(bug.toString()));
+        check.command().add(control.toString());
+        Path output = home.resolve("output");
+        check.redirectOutput(output.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start()
+                .waitFor();
+        assertThat(Files.readAllLines(output))
+                .containsExactly("control.bug does not apply: LICENSE no longer says: no such text");
+    }
+}
