@@ -3,17 +3,21 @@ package io.concordat.api;
 /**
  * A group as one of its members sees it at this moment.
  *
- * @param role of this member: leader, follower, candidate, learner; under PBFT primary, backup; or recovery,
- *     or failed when the node must be closed
+ * @param role of this member: leader, follower, candidate, learner; under PBFT primary, backup; or recovery after a
+ *     state loss, failed when the node must be closed, closed, or unavailable while it has a leader and another {@link
+ *     Condition} holds
  * @param term Raft's term, PBFT's view
- * @param leader the node that leads, 0 if this member has no leader
+ * @param leader the node that leads, 0 if this member has no leader or no contact with a quorum
  * @param commitIndex the last batch that is committed, according to this member
  * @param appliedIndex the last batch that it has executed
  */
 public record GroupStatus(String role, long term, int leader, long commitIndex, long appliedIndex) {
-    /** Whether this member can answer: it has a leader and is not recovering from a state loss. */
+    /** Whether this member is able to serve the group. {@link Node#conditions} has the reasons if it is not. */
     public boolean ready() {
-        return leader != 0 && !role.equals("recovery");
+        return switch (role) {
+            case "recovery", "unavailable", "failed", "closed" -> false;
+            default -> leader != 0;
+        };
     }
 
     /** Committed batches that this member has still to execute. */

@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /** A running node. Thread-safe. */
@@ -15,9 +16,19 @@ public interface Node extends AutoCloseable {
     /** Who leads the group, as this node sees it now. Throws like {@link #group}. */
     GroupStatus status(String group);
 
+    /** Why this node is not ready, for all its groups; empty if it is ready. Never blocks. */
+    default List<Condition> conditions() {
+        return List.of();
+    }
+
+    /** Whether this node is able to serve all its groups. Never blocks. */
+    default boolean ready() {
+        return conditions().isEmpty();
+    }
+
     /**
-     * Calls {@code listener} after a change of role, term or leader, with the newest status: changes in quick
-     * succession may be reported as one.
+     * Calls {@code listener} after a change of role, term, leader or readiness, with the newest status: changes in
+     * quick succession may be reported as one.
      *
      * @return a handle; closing it removes the listener
      */

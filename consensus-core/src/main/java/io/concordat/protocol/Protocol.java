@@ -22,6 +22,19 @@ public interface Protocol {
 
     Status status();
 
+    /** For readiness: the leader with which the group can commit, judged by recent messages; 0 for none. */
+    default int servingLeader() {
+        return status().leader();
+    }
+
+    /**
+     * For readiness: the index that this replica must execute to have caught up. It may be beyond the end of its log.
+     * Valid while there is a {@link #servingLeader}.
+     */
+    default long catchUpIndex() {
+        return status().commitIndex();
+    }
+
     /** Whether a leader accepts a proposal now. If not, it is asked again after the next event. */
     default boolean proposable() {
         return true;

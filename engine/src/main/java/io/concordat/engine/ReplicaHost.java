@@ -1,6 +1,7 @@
 package io.concordat.engine;
 
 import io.concordat.api.Changes;
+import io.concordat.api.Condition;
 import io.concordat.api.GroupStatus;
 import io.concordat.batch.GroupContext;
 import io.concordat.engine.disk.Completion;
@@ -10,6 +11,7 @@ import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.Watermark.OwnIncarnations;
 import io.concordat.engine.internal.log.Watermark.PeerIncarnation;
+import io.concordat.engine.internal.replica.Conditions;
 import io.concordat.engine.internal.replica.PeerIncarnations;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.engine.internal.replica.ReplicaContext;
@@ -72,7 +74,7 @@ public final class ReplicaHost implements AutoCloseable {
                 logs.stream().flatMap(log -> log.peers().stream()).toList();
         this.incarnations = new PeerIncarnations(setup, incarnation, stored, met);
         this.space = new SpaceWatch(setup.disk(), readLoop, runtime.pool(), full -> replicas.values()
-                .forEach(r -> r.stepLater(new Event.DiskSpace(full))));
+                .forEach(r -> r.diskSpace(full)));
         CryptoCounters counters = new CryptoCounters();
         for (int i = 0; i < groups.size(); i++) {
             HostSetup.HostedGroup group = setup.groups().get(i);
@@ -87,6 +89,7 @@ public final class ReplicaHost implements AutoCloseable {
                     readLoop,
                     incarnations,
                     counters,
+                    new Conditions(),
                     this::fail);
             replicas.put(group.id(), new Replica(context, opened));
         }
@@ -135,8 +138,17 @@ public final class ReplicaHost implements AutoCloseable {
     /** The role of this node in {@code group}, which it hosts. */
     public GroupStatus status(int group) {
         StatusReply now = metrics(group);
-        return new GroupStatus(
-                now.getRole(), now.getTerm(), now.getLeader(), now.getCommitIndex(), now.getAppliedIndex());
+        boolean stopped = now.containsConditions(Condition.FAILED) || now.containsConditions(Condition.CLOSED);
+        int leader = stopped || now.containsConditions(Condition.NO_QUORUM)
+                ? 0
+                : replica(group).servingLeader();
+        String role = now.getRole();
+        if (stopped) {
+            role = failed() ? "failed" : "closed";
+        } else if (leader != 0 && now.getConditionsCount() > 0 && !role.equals("recovery")) {
+            role = "unavailable";
+        }
+        return new GroupStatus(role, now.getTerm(), leader, now.getCommitIndex(), now.getAppliedIndex());
     }
 
     /** Whether storage or an invariant has failed: the node must be closed. */
@@ -202,6 +214,7 @@ public final class ReplicaHost implements AutoCloseable {
             return;
         }
         LOG.error("node {} stops: {}", setup.self(), reason);
+        replicas.values().forEach(r -> r.conditions().raise(Condition.FAILED, reason));
         space.stop();
         replicas.values().forEach(r -> r.stop(ErrorCode.STORAGE_FAILED, reason, () -> {}));
         setup.facts().failed(reason);
@@ -216,6 +229,7 @@ public final class ReplicaHost implements AutoCloseable {
             done.run();
             return;
         }
+        replicas.values().forEach(r -> r.conditions().raise(Condition.CLOSED, "the node was closed"));
         AtomicInteger leads = new AtomicInteger(replicas.size());
         replicas.values()
                 .forEach(r -> r.transferLeadership(() -> {

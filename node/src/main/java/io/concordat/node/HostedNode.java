@@ -1,6 +1,7 @@
 package io.concordat.node;
 
 import io.concordat.api.Changes;
+import io.concordat.api.Condition;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.engine.HostSetup;
@@ -10,6 +11,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -55,6 +58,14 @@ abstract class HostedNode implements Node {
     @Override
     public GroupStatus status(String group) {
         return host.status(number(group));
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        List<Condition> all = new ArrayList<>();
+        metrics().forEach((group, status) -> status.getConditionsMap()
+                .forEach((code, message) -> all.add(new Condition(group, code, message))));
+        return List.copyOf(all);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.concordat.node;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.concordat.api.Condition;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -114,13 +115,8 @@ final class HttpPort implements AutoCloseable {
     }
 
     private static Answer ready(RunningNode node) {
-        List<String> waiting = new ArrayList<>();
-        node.metrics().forEach((group, status) -> {
-            if (!NodeMetrics.ready(status)) {
-                waiting.add("group " + group + ": " + status.getRole() + ", "
-                        + (status.getLeader() == 0 ? "no leader" : "node " + status.getLeader() + " leads"));
-            }
-        });
+        List<String> waiting =
+                node.conditions().stream().map(Condition::toString).toList();
         return waiting.isEmpty()
                 ? new Answer(200, "text/plain", "ready\n")
                 : new Answer(503, "text/plain", String.join("\n", waiting) + "\n");
@@ -137,6 +133,7 @@ final class HttpPort implements AutoCloseable {
             group.put("commitIndex", status.getCommitIndex());
             group.put("appliedIndex", status.getAppliedIndex());
             group.put("ready", NodeMetrics.ready(status));
+            group.put("conditions", status.getConditionsMap());
             groups.add(group);
         }
         return Json.of(Json.object("node", node.entry().node(), "groups", groups));

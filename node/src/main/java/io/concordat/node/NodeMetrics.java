@@ -80,7 +80,7 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     static boolean ready(StatusReply status) {
-        return status.getLeader() != 0 && !status.getRole().equals("recovery");
+        return status.getConditionsCount() == 0;
     }
 
     @Override

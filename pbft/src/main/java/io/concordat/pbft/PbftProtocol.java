@@ -63,6 +63,7 @@ public final class PbftProtocol implements Protocol {
     private final Checkpoints checkpoints;
     private final ViewChanger changer;
     private final Catchup catchup;
+    private final PeerContact contact;
     private final PbftStateLossRecovery recovery;
     private final PbftCompaction compaction;
     private final StateTransfer transfer;
@@ -86,6 +87,7 @@ public final class PbftProtocol implements Protocol {
         this.changer = new ViewChanger(core, checkpoints, agreement);
         this.compaction = new PbftCompaction(core, checkpoints, start);
         this.catchup = new Catchup(core, execution, checkpoints, changer, compaction);
+        this.contact = new PeerContact(core);
         this.transfer = new StateTransfer(core, execution, checkpoints, compaction);
         this.snapshotRequests = new SnapshotRequests(core.out::add);
         this.recovery = new PbftStateLossRecovery(core, execution, checkpoints, changer, start.random());
@@ -177,6 +179,23 @@ public final class PbftProtocol implements Protocol {
                 execution.executed(),
                 recovery.describe(),
                 recovery.lost());
+    }
+
+    /** A replica that has left the view alone still executes and answers, and it votes again in the next view. */
+    @Override
+    public int servingLeader() {
+        if (!contact.hasQuorum()) {
+            return 0;
+        }
+        if (core.view.active()) {
+            return leader();
+        }
+        return contact.primaryOfOthers();
+    }
+
+    @Override
+    public long catchUpIndex() {
+        return Math.max(execution.executed(), contact.executedByOthers());
     }
 
     @Override
@@ -299,6 +318,7 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.PeerUnreachable event) {
+            contact.disconnected(event.node());
             if (event.reset() && event.node() == core.view.primary()) {
                 changer.suspect(core.now() + RESET_GRACE_NANOS);
             }
@@ -353,6 +373,7 @@ public final class PbftProtocol implements Protocol {
     private final class FromPeers implements PbftMessage.Visitor {
         @Override
         public void on(int sender, Vote message) {
+            contact.received(sender, message);
             agreement.received(sender, message);
         }
 
@@ -378,6 +399,7 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(int sender, Beat message) {
+            contact.received(sender, message);
             catchup.received(sender, message);
         }
 

@@ -70,10 +70,12 @@ final class Follower implements RoleState {
     public void received(int sender, RaftMessage message) {
         if (message instanceof AppendEntries append) {
             if (fromLeader(sender, true, append.acknowledged())) {
+                core.leaderCommitted(append.commit());
                 append(sender, append);
             }
         } else if (message instanceof InstallSnapshot offer) {
             if (fromLeader(sender, true, offer.acknowledged())) {
+                core.leaderCommitted(offer.mark().index());
                 offered(sender, offer);
             }
         } else if (message instanceof ReadIndexReply reply) {

@@ -198,6 +198,11 @@ final class Leader implements RoleState {
         return core.log.commit() < core.log.lastIndex() && core.now() - committedAt > core.config.electionNanos();
     }
 
+    /** False if entries have waited for long although a majority answers heartbeats. */
+    boolean commits() {
+        return !commitStalls() || core.now() - committedAt <= CONTACT * core.config.electionNanos();
+    }
+
     /** Whether a majority was in contact within the shortest election timeout; if not, there may be another leader. */
     private boolean hasQuorum() {
         return core.isMajority(voters.stream()

@@ -44,6 +44,9 @@ final class RaftCore {
     private long leaderContact;
     private boolean leaderGone;
     private boolean leaderSigned;
+    /** The highest commit index that a leader has reported to this incarnation; -1 before the first report. */
+    private long reportedCommit = -1;
+
     private long now = Long.MIN_VALUE;
     private long leaseBoundUntil;
     private boolean full;
@@ -185,6 +188,22 @@ final class RaftCore {
         leaderGone = false;
         bindToLease(now);
         return true;
+    }
+
+    /** Not for heartbeats: their commit index ends where the log of this replica is known to match. */
+    void leaderCommitted(long index) {
+        reportedCommit = Math.max(reportedCommit, index);
+    }
+
+    /** Whether a leader has reported its commit index, and was in contact within the longest election timeout. */
+    boolean followsLeader() {
+        return reportedCommit >= 0 && !leaderGone && now - leaderContact < 2 * config.electionNanos();
+    }
+
+    /** Entries of earlier terms count: a new leader commits them with its first own entry (paper section 5.4.2). */
+    long catchUpIndex() {
+        long earlier = log.terms.lastWithTermAtMost(log.lastIndex(), term() - 1);
+        return Math.max(Math.max(log.commit(), reportedCommit), earlier);
     }
 
     /** The role is the leader's from now on. */

@@ -95,6 +95,17 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public int servingLeader() {
+        boolean serves = core.role() instanceof Leader leader ? leader.commits() : core.followsLeader();
+        return serves ? core.leader() : 0;
+    }
+
+    @Override
+    public long catchUpIndex() {
+        return core.catchUpIndex();
+    }
+
+    @Override
     public long proposableTime(long now) {
         return core.role() instanceof Leader leader ? leader.proposableTime(now) : core.log.lastProposedNanos();
     }

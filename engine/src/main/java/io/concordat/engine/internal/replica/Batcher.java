@@ -141,6 +141,10 @@ final class Batcher {
         }
     }
 
+    boolean lacksSpace() {
+        return intake.proposals() == Effect.Proposals.NO_SPACE;
+    }
+
     void accepted(Effect.Accepted accepted) {
         proposed.remove(accepted.proposalId());
         deadlines.accepted(accepted.proposalId(), accepted.index());

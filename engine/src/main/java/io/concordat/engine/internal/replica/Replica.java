@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.api.Condition;
 import io.concordat.batch.LogEntry;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.LogWriter;
@@ -66,6 +67,7 @@ public final class Replica extends ReplicaLoop {
     private final Admission clients;
     private final ProofService proofs;
     private final StatusReporter reporter;
+    private final Readiness readiness;
     private final CompletableFuture<Void> replayed = new CompletableFuture<>();
     private volatile Effect.RoleChanged role;
     /** As of the last tick or change of role. */
@@ -74,6 +76,7 @@ public final class Replica extends ReplicaLoop {
     private final CopyOnWriteArrayList<Runnable> roleListeners = new CopyOnWriteArrayList<>();
     private volatile long tickDue;
     private boolean answered;
+    private boolean diskFull;
     private long lastWrite;
     private long now;
     private long lastAdminRequest;
@@ -113,6 +116,9 @@ public final class Replica extends ReplicaLoop {
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(to, message, 0)));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
         this.clients = new Admission(context, keys, backpressure, new FromClients());
+        this.readiness = new Readiness(context.conditions());
+        refreshStatus();
+        context.conditions().onReadinessChange(() -> roleListeners.forEach(Runnable::run));
     }
 
     private static ProtocolStart protocolStart(ReplicaContext context, OpenedGroup group) {
@@ -166,12 +172,29 @@ public final class Replica extends ReplicaLoop {
     }
 
     /**
-     * Calls {@code listener} on this replica's loop after each change of role, term or leader, until the result is
-     * closed.
+     * Calls {@code listener} after each change of role, term, leader or readiness, until the result is closed. It must
+     * not block.
      */
     public AutoCloseable onRoleChange(Runnable listener) {
         roleListeners.add(listener);
         return () -> roleListeners.remove(listener);
+    }
+
+    public Conditions conditions() {
+        return context.conditions();
+    }
+
+    /** The leader with which the group can commit, 0 for none. */
+    public int servingLeader() {
+        return readiness.leader();
+    }
+
+    /** Free space has fallen below the reserve, or there is room again. */
+    public void diskSpace(boolean full) {
+        post(() -> {
+            diskFull = full;
+            step(new Event.DiskSpace(full));
+        });
     }
 
     /** The answer to a status request, without the state hash. */
@@ -246,6 +269,19 @@ public final class Replica extends ReplicaLoop {
         step(new Event.AdminRequested(lastAdminRequest, request));
     }
 
+    private void refreshStatus() {
+        status = protocol.status();
+        readiness.update(protocol, status, applier.applied(), now);
+        if (diskFull || batcher.lacksSpace()) {
+            conditions()
+                    .raise(
+                            Condition.DISK_FULL,
+                            diskFull ? "free space is below disk.reserve" : "too few members have free space");
+        } else {
+            conditions().clear(Condition.DISK_FULL);
+        }
+    }
+
     private void tick() {
         if (!stopped) {
             long due = tickDue;
@@ -254,7 +290,7 @@ public final class Replica extends ReplicaLoop {
                 step(new Event.Tick());
                 context.writer().flush();
                 batcher.tick(now);
-                status = protocol.status();
+                refreshStatus();
             });
             tickDue = clock.monotonicNanos() + TICK_NANOS;
             loop.schedule(TICK_NANOS, this::tick);
@@ -411,7 +447,7 @@ public final class Replica extends ReplicaLoop {
         public void on(Effect.RoleChanged change) {
             Effect.RoleChanged before = role;
             role = change;
-            status = protocol.status();
+            refreshStatus();
             roleListeners.forEach(Runnable::run);
             if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
                 stateLoss.noticed();
@@ -510,12 +546,14 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void applied(long index, long nextDeadline, List<LogEntry> entries) {
-            if (!replayed.isDone() && index >= context.opened().tail().index()) {
-                replayed.complete(null);
-            }
+
             postHere(() -> {
                 batcher.applied(index, nextDeadline, entries);
                 step(new Event.Applied(index));
+                if (!replayed.isDone() && index >= context.opened().tail().index()) {
+                    refreshStatus();
+                    replayed.complete(null);
+                }
             });
         }
 

@@ -68,6 +68,7 @@ public record ReplicaContext(
         Loop readLoop,
         PeerIncarnations incarnations,
         CryptoCounters counters,
+        Conditions conditions,
         Consumer<String> failed) {
 
     Limits limits() {

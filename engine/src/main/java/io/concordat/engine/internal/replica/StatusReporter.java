@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.api.Condition;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.protocol.Protocol;
@@ -47,6 +48,13 @@ final class StatusReporter {
      * only if its index is reached already.
      */
     void requested(ClientConnection from, StatusRequest request, Runnable answered) {
+        boolean withoutHash = request.getAtIndex() == Long.MAX_VALUE && request.getWaitMillis() == 0;
+        if (withoutHash || context.conditions().holds(Condition.MACHINE_BLOCKED)) {
+            // There will be no state hash, so the answer need not wait for the state machine.
+            answered.run();
+            send(from, request.getId(), status.get(), null);
+            return;
+        }
         boolean mayWait = waiting.take(1);
         long wait = mayWait ? Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS) : 0;
         applier.freezeAt(request.getAtIndex(), wait * 1_000_000, frozen -> {
@@ -108,6 +116,8 @@ final class StatusReporter {
                 .setRequestNanos(backpressure.requestNanos.sum())
                 .setApplyNanos(applier.applyNanos.sum())
                 .setByzantineReports(context.counters().byzantineReports.sum())
+                .putAllConditions(context.conditions().all())
+                .setReadyKnown(true)
                 .putAllMachine(applier.metrics())
                 .putAllWire(context.setup().facts().wire());
     }

@@ -53,7 +53,17 @@ class FastCommandTest {
                 null,
                 null);
         ReplicaContext home = new ReplicaContext(
-                setup, group, ContractNode.MAIN, null, null, null, stage.newLoop("read"), null, null, reason -> {});
+                setup,
+                group,
+                ContractNode.MAIN,
+                null,
+                null,
+                null,
+                stage.newLoop("read"),
+                null,
+                null,
+                new Conditions(),
+                reason -> {});
         return new Applier(home, loop, null, new Routes(Limits.DEFAULTS), new NoReplica());
     }
 

@@ -1,0 +1,31 @@
+package io.concordat.api;
+
+/**
+ * A reason why a member is not ready to serve a group.
+ *
+ * @param code one of the constants of this class; later versions may add codes
+ * @param message the details, for an operator
+ */
+public record Condition(String group, String code, String message) {
+    /** The member has no leader, or no contact with enough members. */
+    public static final String NO_QUORUM = "no-quorum";
+    /** The member has still to execute batches that the group has committed. */
+    public static final String BEHIND = "behind";
+    /** The member recovers from a state loss. */
+    public static final String RECOVERY = "recovery";
+    /** Free space is below {@code disk.reserve}. */
+    public static final String DISK_FULL = "disk-full";
+    /** Members have different states at one index. */
+    public static final String STATES_DIFFER = "states-differ";
+    /** A call into the state machine does not return. */
+    public static final String MACHINE_BLOCKED = "machine-blocked";
+    /** Storage, the state machine or an invariant has failed. The node must be closed. */
+    public static final String FAILED = "failed";
+    /** The node is stopping or has stopped. */
+    public static final String CLOSED = "closed";
+
+    @Override
+    public String toString() {
+        return "group " + group + ": " + code + ": " + message;
+    }
+}

@@ -1,0 +1,80 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.api.Condition;
+import io.concordat.protocol.Protocol;
+
+/**
+ * Raises the conditions that follow from the protocol: no quorum, behind, recovery. Confined to the loop.
+ *
+ * <p>Lag is measured in time, because one batch may take microseconds or seconds. The index that the group has reached
+ * becomes a goal, and the lag is the time until this replica has executed it.
+ */
+final class Readiness {
+    private static final long BEHIND_NANOS = 3_000_000_000L;
+    /** Lower than {@link #BEHIND_NANOS}, so that readiness does not alternate under a steady load. */
+    private static final long CAUGHT_UP_NANOS = 1_000_000_000L;
+    /** The first entry holds the configuration and no command. */
+    private static final long FIRST_ENTRY = 1;
+
+    /** A goal that was set from outdated reports is reached quickly, so the remaining distance counts too. */
+    private static final long FEW_BATCHES = 64;
+
+    private static final long NO_GOAL = -1;
+
+    private final Conditions conditions;
+    private boolean behind = true;
+    private long goal = NO_GOAL;
+    private long goalAt;
+    private volatile int leader;
+
+    Readiness(Conditions conditions) {
+        this.conditions = conditions;
+    }
+
+    void update(Protocol protocol, Protocol.Status status, long applied, long now) {
+        if (status.role() == Protocol.Role.RECOVERY) {
+            conditions.raise(Condition.RECOVERY, "it recovers from a state loss: " + status.recovery());
+        }
+        int serving = protocol.servingLeader();
+        leader = serving;
+        if (serving == 0) {
+            conditions.raise(
+                    Condition.NO_QUORUM, status.leader() == 0 ? "no leader" : "no contact with a quorum that commits");
+            if (now - goalAt > BEHIND_NANOS) {
+                // The others may have continued without this replica.
+                behind = true;
+                goal = NO_GOAL;
+            }
+        } else {
+            measureLag(protocol.catchUpIndex(), Math.max(FIRST_ENTRY, applied), now);
+            conditions.clear(Condition.NO_QUORUM);
+        }
+        // Conditions are cleared last: between two of them the replica must not appear ready.
+        if (status.role() != Protocol.Role.RECOVERY) {
+            conditions.clear(Condition.RECOVERY);
+        }
+    }
+
+    private void measureLag(long target, long applied, long now) {
+        if (applied >= Math.min(goal, target)) {
+            if (applied >= target
+                    || (goal != NO_GOAL && now - goalAt <= CAUGHT_UP_NANOS && target - applied <= FEW_BATCHES)) {
+                behind = false;
+            }
+            goal = target;
+            goalAt = now;
+        } else if (now - goalAt > BEHIND_NANOS) {
+            behind = true;
+        }
+        if (behind) {
+            conditions.raise(Condition.BEHIND, "it has executed " + applied + " of " + target + " batches");
+        } else {
+            conditions.clear(Condition.BEHIND);
+        }
+    }
+
+    /** The leader with which the group can commit, 0 for none. Any thread. */
+    int leader() {
+        return leader;
+    }
+}

@@ -1,0 +1,70 @@
+package io.concordat.pbft;
+
+import io.concordat.pbft.PbftMessage.Beat;
+import io.concordat.pbft.PbftMessage.Vote;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Which replicas are in contact and how far they have executed. It decides readiness, and no vote depends on it. Beats
+ * keep it current in an idle group.
+ */
+final class PeerContact {
+    /** Six beats of an idle group. */
+    private static final long CONTACT_NANOS = 3_000_000_000L;
+
+    private final PbftCore core;
+    private final SortedMap<Integer, Report> reports = new TreeMap<>();
+
+    /** {@code view} is -1 during a view change. */
+    private record Report(long at, long view, long executed, boolean votes) {}
+
+    PeerContact(PbftCore core) {
+        this.core = core;
+    }
+
+    void received(int sender, Beat beat) {
+        reports.put(sender, new Report(core.now(), beat.active() ? beat.term() : -1, beat.index(), !beat.silent()));
+    }
+
+    /** A correct primary proposes only a few slots beyond those that are decided. */
+    void received(int sender, Vote vote) {
+        Report before = reports.get(sender);
+        long executed = Math.max(before == null ? 0 : before.executed(), vote.index() - core.config.open());
+        reports.put(sender, new Report(core.now(), vote.term(), executed, true));
+    }
+
+    void disconnected(int node) {
+        reports.remove(node);
+    }
+
+    /** Whether a quorum of replicas that vote is in contact, this one included. */
+    boolean hasQuorum() {
+        return voters().count() + (core.view.silent() ? 0 : 1) >= core.quorums.quorum();
+    }
+
+    /** The primary of a view in which a quorum works without this replica; 0 for none. */
+    int primaryOfOthers() {
+        for (Report report : reports.values()) {
+            long view = report.view();
+            if (view >= 0 && voters().filter(other -> other.view() == view).count() >= core.quorums.quorum()) {
+                int primary = core.quorums.primary(view);
+                return primary == core.self ? 0 : primary;
+            }
+        }
+        return 0;
+    }
+
+    private Stream<Report> voters() {
+        return reports.values().stream().filter(report -> report.votes() && core.now() - report.at() < CONTACT_NANOS);
+    }
+
+    /** The last slot that f+1 others report, so that Byzantine replicas alone cannot raise it. */
+    long executedByOthers() {
+        long[] executed =
+                reports.values().stream().mapToLong(Report::executed).sorted().toArray();
+        int position = executed.length - core.quorums.oneCorrect();
+        return position < 0 ? 0 : executed[position];
+    }
+}
