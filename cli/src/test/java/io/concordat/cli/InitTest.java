@@ -91,7 +91,7 @@ class InitTest {
         assertThat(Files.readString(dir.resolve("node-2/node.toml"))).contains("jvm.heap = \"128MiB\"");
         assertThat(Files.readString(dir.resolve("cluster.toml")))
                 .doesNotContain("jvm.heap")
-                .as("X2: the limits fit this heap")
+                .as("the limits fit this heap")
                 .contains("limits.state-bytes = \"52MiB\"");
     }
 

@@ -238,7 +238,7 @@ final class LockTable {
         long since = in.u64();
         long deadline = in.u64();
         long acquisition = in.u64();
-        // Earlier builds have not stored the client.
+        // A stored waiter may lack the client; its session then counts as the client.
         Bytes client = in.remaining() == 0 ? asker : in.raw(in.remaining()).compact();
         Waiter waiter = new Waiter(ticket, entry, new Wait(asker, client, permits, timeToLive, since, acquisition));
         link(waiter);
