@@ -92,6 +92,11 @@
         <artifactId>concordat-jepsen</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.concordat</groupId>
+        <artifactId>concordat-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

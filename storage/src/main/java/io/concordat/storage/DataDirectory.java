@@ -12,11 +12,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  * (after a clean stop only), {@code log/} (RocksDB), {@code slots/} (a watermark file per group). Not thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
-    /** Files of a new file system, and of a first start that was interrupted before it promised anything. */
-    private static final Set<String> IGNORED = Set.of("LOCK", "lost+found", "IDENTITY.part");
+    /** Files of a first start that was interrupted before it promised anything. */
+    private static final Set<String> IGNORED = Set.of("LOCK", "IDENTITY.part");
+
+    /** Each may be a volume of its own. */
+    private static final Set<String> FOLDERS = Set.of("log", "slots", "snapshots");
 
     private final Path path;
     private final DirectoryLock lock;
@@ -100,9 +104,21 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static boolean isEmpty(Path path) throws IOException {
-        try (Stream<Path> entries = Files.list(path)) {
-            return entries.allMatch(p -> IGNORED.contains(p.getFileName().toString()));
+        for (Path entry : Volume.list(path)) {
+            String name = String.valueOf(entry.getFileName());
+            if (!IGNORED.contains(name) && !(FOLDERS.contains(name) && Volume.holdsNoFile(entry))) {
+                return false;
+            }
         }
+        return true;
+    }
+
+    /**
+     * The id of the process that holds the directory, as that process sees it; 0 if it has not written it yet. Empty
+     * if the directory is free.
+     */
+    public static OptionalLong holder(Path path) throws IOException {
+        return DirectoryLock.holder(path);
     }
 
     /** Whether its groups must be formatted before they are opened, and {@link #formatted()} called afterwards. */
@@ -177,7 +193,24 @@ public final class DataDirectory implements AutoCloseable {
             }
         }
 
-        private static DirectoryLock take(Path directory, boolean sign) throws IOException {
+        static synchronized OptionalLong holder(Path directory) throws IOException {
+            if (Files.notExists(directory.resolve("LOCK"))) {
+                return OptionalLong.empty();
+            }
+            Path file = directory.toRealPath().resolve("LOCK");
+            if (HELD_HERE.contains(file)) {
+                return OptionalLong.of(ProcessHandle.current().pid());
+            }
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                if (channel.tryLock(0, Long.MAX_VALUE, true) != null) {
+                    return OptionalLong.empty();
+                }
+                String pid = new String(DurableFiles.read(channel, 0, 18), StandardCharsets.US_ASCII).strip();
+                return OptionalLong.of(pid.matches("[0-9]+") ? Long.parseLong(pid) : 0);
+            }
+        }
+
+        private static synchronized DirectoryLock take(Path directory, boolean sign) throws IOException {
             Path file = directory.toRealPath().resolve("LOCK");
             if (!HELD_HERE.add(file)) {
                 throw inUse(directory, ProcessHandle.current().pid() + " (this process)");
@@ -189,6 +222,11 @@ public final class DataDirectory implements AutoCloseable {
                                 file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)
                         : FileChannel.open(file, StandardOpenOption.READ);
                 FileLock lock = channel.tryLock(0, Long.MAX_VALUE, !sign);
+                // Another process that asks for the holder has the lock for a moment.
+                for (int tries = 0; lock == null && tries < 20; tries++) {
+                    LockSupport.parkNanos(10_000_000);
+                    lock = channel.tryLock(0, Long.MAX_VALUE, !sign);
+                }
                 if (lock == null) {
                     throw inUse(directory, Files.readString(file).strip());
                 }

@@ -16,12 +16,14 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@link Files} lacks: syncs, complete reads and writes, and small text files that end with their checksum. */
 public final class DurableFiles {
+    private static final boolean WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
     private static final String CHECKSUM = "crc32c ";
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -30,7 +32,7 @@ public final class DurableFiles {
 
     /** Replaces {@code file} by {@code lines} and their checksum, atomically; synced when it returns. */
     static void write(Path file, String lines) throws IOException {
-        byte[] content = (lines + CHECKSUM + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] content = (lines + CHECKSUM + checksum(Bytes.utf8(lines)) + "\n").getBytes(StandardCharsets.UTF_8);
         Path partial = file.resolveSibling(file.getFileName() + ".part");
         try (FileChannel channel = FileChannel.open(
                 partial, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -46,17 +48,20 @@ public final class DurableFiles {
         // Latin-1 keeps every byte apart, so that no damage is decoded away.
         String all = Files.readString(file, StandardCharsets.ISO_8859_1);
         int at = all.lastIndexOf(CHECKSUM);
-        String lines = all.substring(0, Math.max(0, at));
-        return at >= 0 && all.substring(at).equals(CHECKSUM + checksum(lines) + "\n") ? lines : null;
-    }
-
-    private static String checksum(String lines) {
-        return checksum(Bytes.wrap(lines.getBytes(StandardCharsets.ISO_8859_1)));
+        if (at < 0) {
+            return null;
+        }
+        byte[] bytes = all.substring(0, at).getBytes(StandardCharsets.ISO_8859_1);
+        String lines = new String(bytes, StandardCharsets.UTF_8);
+        // Release 0.1 wrote UTF-8, but summed the text as Latin-1.
+        boolean intact = Stream.of(bytes, lines.getBytes(StandardCharsets.ISO_8859_1))
+                .anyMatch(summed -> all.substring(at).equals(CHECKSUM + checksum(Bytes.wrap(summed)) + "\n"));
+        return intact ? lines : null;
     }
 
     /** The CRC32C, as text. */
     static String checksum(Bytes bytes) {
-        return "%08x".formatted(RecordFormat.crc(bytes));
+        return String.format(Locale.ROOT, "%08x", RecordFormat.crc(bytes));
     }
 
     /** Up to {@code most} bytes from {@code from} on; fewer at the end of the file. */
@@ -102,7 +107,12 @@ public final class DurableFiles {
      * creation, renaming or removal of its files.
      */
     public static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        // Windows cannot open a directory, and syncs only files that are open for writing.
+        if (WINDOWS && Files.isDirectory(path)) {
+            return;
+        }
+        try (FileChannel channel =
+                FileChannel.open(path, WINDOWS ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

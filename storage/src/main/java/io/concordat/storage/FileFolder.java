@@ -12,18 +12,27 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A directory of plain files. Thread-safe as far as its names belong to one thread each. */
 final class FileFolder implements SnapshotFolder {
+    private static final Pattern DIGIT = Pattern.compile("\\p{Nd}");
+
     private final Path directory;
     private final boolean sync;
     private final FreeSpace space;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private boolean closed; // under lock
     private volatile @Nullable String failure;
+
+    /** Files whose names on the disk have digits of another script, by their names with ASCII digits. */
+    private final Map<String, Path> localized = new ConcurrentHashMap<>();
 
     private FileFolder(Path directory, boolean sync, FreeSpace space) {
         this.space = space;
@@ -35,7 +44,15 @@ final class FileFolder implements SnapshotFolder {
     static FileFolder open(Path directory, boolean sync, FreeSpace space) throws IOException {
         DurableFiles.createDirectories(DurableFiles.parentOf(directory));
         DurableFiles.createDirectories(directory);
-        return new FileFolder(directory, sync, space);
+        FileFolder folder = new FileFolder(directory, sync, space);
+        for (String name : folder.list()) {
+            Path old = folder.localized.remove(name);
+            if (old != null) {
+                Files.move(old, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+                folder.syncNames();
+            }
+        }
+        return folder;
     }
 
     /** For looking only; a directory that is missing looks empty. */
@@ -48,14 +65,32 @@ final class FileFolder implements SnapshotFolder {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(f -> String.valueOf(f.getFileName())).sorted().toList();
+        Set<String> names = new TreeSet<>();
+        for (Path file : Volume.list(directory)) {
+            String name = String.valueOf(file.getFileName());
+            if (!isAscii(name)) {
+                // Release 0.1 wrote the index of a snapshot with the digits of the default locale.
+                name = DIGIT.matcher(Volume.name(directory, file))
+                        .replaceAll(digit ->
+                                Integer.toString(Character.digit(digit.group().codePointAt(0), 10)));
+                if (!isAscii(name)) {
+                    continue;
+                }
+                localized.put(name, file);
+            }
+            names.add(name);
         }
+        return List.copyOf(names);
+    }
+
+    private static boolean isAscii(String name) {
+        return name.chars().allMatch(c -> c < 128);
     }
 
     @Override
     public Bytes read(String name, int most) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory.resolve(name), StandardOpenOption.READ)) {
+        try (FileChannel channel =
+                FileChannel.open(localized.getOrDefault(name, directory.resolve(name)), StandardOpenOption.READ)) {
             long size = channel.size();
             if (size > most) {
                 throw new IOException(name + " has " + size + " bytes, at most " + most + " are expected");

@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the data directory of a stopped node, or a copy of it, without changing a byte. */
@@ -227,9 +226,7 @@ public final class OfflineVerify {
         if (!Files.isDirectory(directory.resolve(folder))) {
             return List.of();
         }
-        try (Stream<Path> all = Files.list(directory.resolve(folder))) {
-            return all.sorted().toList();
-        }
+        return Volume.list(directory.resolve(folder));
     }
 
     /**

@@ -8,9 +8,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,8 +71,13 @@ final class Seal {
         }
         TreeMap<String, Path> found = files(directory);
         for (String line : text.substring(TITLE.length()).lines().toList()) {
-            String[] fields = line.split(" ");
+            long sealed = Long.parseLong(line.substring(0, line.indexOf(' ')));
+            // The name may hold blanks.
+            String[] fields = line.split(" ", Math.toIntExact((sealed + BLOCK - 1) / BLOCK) + 2);
             String name = fields[fields.length - 1];
+            if (Arrays.stream(name.split("/")).anyMatch(Volume::isForeign)) {
+                continue; // release 0.1 sealed such files too
+            }
             Path file = found.remove(name);
             if (file == null) {
                 return new Mismatch(name, 0, "the file is missing");
@@ -85,7 +90,6 @@ final class Seal {
                 }
             }
             long size = Files.size(file);
-            long sealed = Long.parseLong(fields[0]);
             if (size != sealed) {
                 return new Mismatch(name, Math.min(size, sealed), "the file has " + size + " bytes, not " + sealed);
             }
@@ -111,12 +115,10 @@ final class Seal {
             if (!Files.exists(directory.resolve(sealed))) {
                 continue;
             }
-            try (Stream<Path> all = Files.walk(directory.resolve(sealed))) {
-                for (Path file : all.filter(Files::isRegularFile).toList()) {
-                    String name = file.getFileName().toString();
-                    if (!name.equals("LOCK") && !name.startsWith("LOG")) {
-                        files.put(directory.relativize(file).toString(), file);
-                    }
+            for (Path file : Volume.walk(directory.resolve(sealed))) {
+                String name = String.valueOf(file.getFileName());
+                if (Files.isRegularFile(file) && !name.equals("LOCK") && !name.startsWith("LOG")) {
+                    files.put(Volume.name(directory, file), file);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.concordat.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.cli.gates.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -33,7 +34,8 @@ class LauncherTest {
         Files.setPosixFilePermissions(shim, PosixFilePermissions.fromString("rwx------"));
         new Shell(directory)
                 .run("mkdir shared packed; export TMPDIR=$PWD/shared SEEN=$PWD/seen PATH=$PWD/shim:$PATH;"
-                        + " eval \"$(sed -n '/^unsigned() {/,/^}/p' '" + Shell.PROGRAM + "')\";"
+                        + " eval \"$(sed -n '/^unsigned() {/,/^}/p' '"
+                        + SourceTree.root().resolve("cli/src/launcher/build-clone") + "')\";"
                         + " unsigned '" + signed + "' \"$PWD/packed\"")
                 .exits(0);
         List<String> seen = Files.readAllLines(directory.resolve("seen"));

@@ -15,6 +15,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,8 @@ public record Manifest(
     }
 
     static String file(long index, Hash manifest) {
-        return "manifest-%020d-%s".formatted(index, manifest.toHex().substring(0, 16));
+        return String.format(
+                Locale.ROOT, "manifest-%020d-%s", index, manifest.toHex().substring(0, 16));
     }
 
     public Bytes encode() {
