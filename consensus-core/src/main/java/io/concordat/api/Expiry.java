@@ -15,4 +15,12 @@ public interface Expiry {
      * are acknowledged. Ignored if the session has ended.
      */
     void emit(Bytes session, Bytes event);
+
+    /**
+     * The revision of the engine's rules for this log entry. It is 1 for entries that were written in data format 1,
+     * and equal at all replicas.
+     */
+    default int revision() {
+        return 2;
+    }
 }

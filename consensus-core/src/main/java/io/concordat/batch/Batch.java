@@ -75,7 +75,8 @@ public record Batch(
         long index = in.u64();
         long proposed = in.u64();
         long wall = in.u64();
-        List<Bundle> bundles = in.list(4, each -> Bundle.decode(each.sized(limits.bundleBytes() + 1_024), limits));
+        List<Bundle> bundles =
+                in.list(4, each -> Bundle.decode(each.sized(limits.bundleBytes() + 1_024), limits, true));
         Membership membership = kind == 1 ? Membership.decode(in.sized(limits.batchBytes())) : null;
         in.end();
         if (index <= 0 || proposed < 0 || (membership != null && !bundles.isEmpty())) {

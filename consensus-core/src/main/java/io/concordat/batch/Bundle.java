@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class Bundle {
     private static final int VERSION = 1;
     private static final int HEADER_LENGTH = 166;
+
+    /** In a field that an OPEN does not use. Clients of revision 1 wrote 0, so it shows where their log ends. */
+    private static final long OPEN_MARK = 1;
+
     private static final Bytes DOMAIN = Bytes.utf8("concordat/bundle/1\n");
 
     private final Bytes header;
@@ -122,7 +126,7 @@ public final class Bundle {
     /** Opens the session {@link #sessionId}. Repeating it has no effect. */
     public static Bundle open(Identity from, Bytes nonce, long timeToLiveNanos, HeaderSigner by) {
         Bytes payload = new ByteWriter(24).raw(nonce).u64(timeToLiveNanos).toBytes();
-        return of(Kind.OPEN, from, 0, 0, 0, 0, payload, by);
+        return of(Kind.OPEN, from, 0, 0, 0, OPEN_MARK, payload, by);
     }
 
     public static Bundle close(Identity from, HeaderSigner by) {
@@ -199,6 +203,11 @@ public final class Bundle {
 
     /** Checks structure and lengths, but neither signature nor payload digest. */
     public static Bundle decode(Bytes encoded, Limits limits) throws MalformedException {
+        return decode(encoded, limits, false);
+    }
+
+    /** {@code logged}: also accepts a KEEP_ALIVE without a number, as logs of revision 1 hold them. */
+    static Bundle decode(Bytes encoded, Limits limits, boolean logged) throws MalformedException {
         ByteReader in = new ByteReader(encoded);
         Bytes header = in.sized(1_024);
         Bytes signature = in.sized(64);
@@ -210,7 +219,7 @@ public final class Bundle {
                     "bundle payload has " + payload.length() + " bytes, its header says " + fields.payloadLength);
         }
         boolean commands = fields.kind == Kind.COMMANDS;
-        boolean numbered = commands || fields.kind == Kind.KEEP_ALIVE;
+        boolean numbered = commands || (fields.kind == Kind.KEEP_ALIVE && !(logged && fields.firstNumber == 0));
         if (fields.count < 0
                 || fields.count > limits.bundleCommands()
                 || commands != fields.count > 0

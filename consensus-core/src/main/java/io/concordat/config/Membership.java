@@ -47,12 +47,15 @@ public record Membership(long epoch, List<Member> members, List<Bytes> clientKey
     }
 
     public Bytes encode() {
-        return new ByteWriter(16 + 40 * (members.size() + clientKeys.size()))
+        ByteWriter writer = new ByteWriter(16 + 40 * (members.size() + clientKeys.size()))
                 .u64(epoch)
                 .list(members, (member, out) -> out.u32(member.node()).raw(member.publicKey()))
-                .list(clientKeys, (key, out) -> out.raw(key))
-                .list(adminKeys, (key, out) -> out.raw(key))
-                .toBytes();
+                .list(clientKeys, (key, out) -> out.raw(key));
+        // Data format 1 stored clients and had no list of administrators. Its hashes and signatures cover those bytes.
+        if (clientKeys.isEmpty() || !adminKeys.isEmpty()) {
+            writer.list(adminKeys, (key, out) -> out.raw(key));
+        }
+        return writer.toBytes();
     }
 
     public static Membership decode(Bytes encoded) throws MalformedException {
@@ -61,7 +64,9 @@ public record Membership(long epoch, List<Member> members, List<Bytes> clientKey
         try {
             List<Member> members = bounded(in.list(36, each -> new Member(each.u32(), each.raw(32))));
             List<Bytes> clientKeys = bounded(in.list(32, each -> each.raw(32)));
-            List<Bytes> adminKeys = bounded(in.list(32, each -> each.raw(32)));
+            List<Bytes> adminKeys = in.remaining() == 0 && !clientKeys.isEmpty()
+                    ? List.of()
+                    : bounded(in.list(32, each -> each.raw(32)));
             in.end();
             return new Membership(epoch, members, clientKeys, adminKeys);
         } catch (IllegalArgumentException e) {

@@ -101,7 +101,7 @@ public final class Services implements StateMachine {
                 command.bytes(),
                 Bytes.EMPTY,
                 (machine, prefix, own) -> answered(machine.apply(new MountedCommand(command, prefix, own))));
-        return reply.isEmpty() ? unknown(command.bytes()) : reply;
+        return reply.isEmpty() ? unknown(command.bytes(), command.revision() == 1) : reply;
     }
 
     @Override
@@ -110,17 +110,20 @@ public final class Services implements StateMachine {
                 query.bytes(),
                 Bytes.EMPTY,
                 (machine, prefix, own) -> answered(machine.query(new Query(own, query.clusterNanos(), query.index()))));
-        return reply.isEmpty() ? unknown(query.bytes()) : reply;
+        return reply.isEmpty() ? unknown(query.bytes(), false) : reply;
     }
 
     private static Bytes answered(Bytes reply) {
         return new ByteWriter(1 + reply.length()).u8(ANSWERED).raw(reply).toBytes();
     }
 
-    private Bytes unknown(Bytes marked) {
+    /** Replies are part of the state, so each revision keeps its wording. */
+    private Bytes unknown(Bytes marked, boolean firstRevision) {
         Bytes prefix = prefixOf(marked);
-        String wanted = prefix == null ? "no name of a service" : "\"" + name(prefix) + "\"";
-        Bytes text = Bytes.utf8("the group mounts " + names + ", but the request begins with " + wanted);
+        String none = firstRevision ? "no service's name" : "no name of a service";
+        String but = firstRevision ? ", the request says " : ", but the request begins with ";
+        String wanted = prefix == null ? none : "\"" + name(prefix) + "\"";
+        Bytes text = Bytes.utf8("the group mounts " + names + but + wanted);
         return new ByteWriter(1 + text.length()).u8(NO_SERVICE).raw(text).toBytes();
     }
 
@@ -241,6 +244,11 @@ public final class Services implements StateMachine {
         @Override
         public long clusterNanos() {
             return at.clusterNanos();
+        }
+
+        @Override
+        public int revision() {
+            return at.revision();
         }
 
         @Override

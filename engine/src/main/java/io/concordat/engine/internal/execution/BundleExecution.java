@@ -55,6 +55,7 @@ final class BundleExecution {
         if (!session.clientKey().equals(bundle.clientKey())) {
             return BundleResult.failed(bundle, ErrorCode.WRONG_IDENTITY, "the session belongs to another key");
         }
+        renewInFirstRevision(session, nowNanos);
         sessions.acknowledge(session, bundle.repliesAcknowledged(), bundle.eventsAcknowledged());
         return switch (bundle.kind()) {
             case COMMANDS -> commands(bundle, session, nowNanos);
@@ -134,7 +135,13 @@ final class BundleExecution {
         } catch (MalformedException e) {
             return BundleResult.failed(bundle, ErrorCode.MALFORMED, "OPEN: " + e.getMessage());
         }
-        if (timeToLive > sessions.limits().sessionLifeNanos()) {
+        // Nonces of revision 1 name no index. Its sessions can still be resumed.
+        boolean ownId = Bundle.sessionId(bundle.clientKey(), nonce).equals(bundle.session());
+        boolean openedBefore = sessions.find(bundle.session()) != null || sessions.hasEnded(bundle.session());
+        if (sessions.firstRevision() || (ownId && openedBefore && timeToLive > 0)) {
+            proved = 0;
+        }
+        if (!sessions.firstRevision() && timeToLive > sessions.limits().sessionLifeNanos()) {
             return BundleResult.failed(
                     bundle, ErrorCode.MALFORMED, "OPEN: a longer time to live than limits.session-life-seconds");
         }
@@ -142,11 +149,12 @@ final class BundleExecution {
             return BundleResult.failed(
                     bundle, ErrorCode.MALFORMED, "OPEN: time to live " + timeToLive + ", log index " + proved);
         }
-        if (!Bundle.sessionId(bundle.clientKey(), nonce).equals(bundle.session())) {
+        if (!ownId) {
             return BundleResult.failed(bundle, ErrorCode.MALFORMED, "OPEN: session id does not follow from the key");
         }
         Session known = sessions.find(bundle.session());
         if (known != null) {
+            renewInFirstRevision(known, nowNanos);
             return BundleResult.of(bundle, 0, Bytes.EMPTY).withNumber(known.eventsAcked);
         }
         if (sessions.hasEnded(bundle.session())) {
@@ -238,6 +246,13 @@ final class BundleExecution {
             out.raw(group.result(number));
         } else {
             refuse(ErrorCode.NUMBER_REUSED, "number " + number + " was used for another command", out);
+        }
+    }
+
+    /** Every bundle renewed its session then, also a repeated one. */
+    private void renewInFirstRevision(Session session, long nowNanos) {
+        if (sessions.firstRevision()) {
+            sessions.renew(session, nowNanos);
         }
     }
 

@@ -156,6 +156,7 @@ public final class GroupMachine {
         broken = true;
         state.writable(true);
         long now = Math.max(facts.effectiveNanos(), batch.proposedNanos());
+        sessions.firstRevision(FirstRevision.appliesTo(batch, facts.firstRevision()));
         execution.batch(batch.index(), now);
         expire(now);
         Membership next = batch.membership();
@@ -173,7 +174,7 @@ public final class GroupMachine {
             bundles.end(full);
         }
         List<SessionEvents> events = sessions.flush();
-        facts = facts.after(batch.index(), now, entry.hash());
+        facts = facts.after(batch.index(), now, entry.hash(), sessions.firstRevision());
         state.put(GroupFacts.KEY, facts.encode());
         state.writable(false);
         broken = false;
@@ -318,11 +319,12 @@ public final class GroupMachine {
      *     replica tries again at the same batch
      * @param chain a hash over all batches executed so far, in order: equal states with different histories differ in
      *     it
+     * @param firstRevision whether {@link FirstRevision} still applies; its encoding lacks {@code expireAfter}
      */
-    record GroupFacts(long index, long effectiveNanos, long expireAfter, Hash chain) {
+    record GroupFacts(long index, long effectiveNanos, long expireAfter, Hash chain, boolean firstRevision) {
         static final Bytes KEY = Bytes.wrap(new byte[] {0, 'm'});
         static final Bytes CONFIGURATION_KEY = Bytes.wrap(new byte[] {0, 'c'});
-        static final GroupFacts NONE = new GroupFacts(0, 0, 0, Hash.ZERO);
+        static final GroupFacts NONE = new GroupFacts(0, 0, 0, Hash.ZERO, false);
 
         private static final int VERSION = 1;
         private static final int LENGTH = 57;
@@ -335,7 +337,9 @@ public final class GroupMachine {
             }
             ByteReader in = new ByteReader(encoded);
             int version = in.u8();
-            GroupFacts facts = new GroupFacts(in.u64(), in.u64(), in.u64(), new Hash(in.raw(Hash.LENGTH)));
+            boolean first = encoded.length() == LENGTH - Long.BYTES;
+            GroupFacts facts =
+                    new GroupFacts(in.u64(), in.u64(), first ? 0 : in.u64(), new Hash(in.raw(Hash.LENGTH)), first);
             in.end();
             if (version != VERSION || facts.index <= 0 || facts.effectiveNanos < 0) {
                 throw new MalformedException("group facts version " + version + ", index " + facts.index);
@@ -343,20 +347,23 @@ public final class GroupMachine {
             return facts;
         }
 
-        GroupFacts after(long nextIndex, long nextNanos, Hash entryHash) {
-            return new GroupFacts(nextIndex, nextNanos, expireAfter, Hash.of(DOMAIN, chain.bytes(), entryHash.bytes()));
+        GroupFacts after(long nextIndex, long nextNanos, Hash entryHash, boolean first) {
+            // A failed timer stopped the replicas of revision 1, so they have executed nothing after it.
+            return new GroupFacts(
+                    nextIndex,
+                    nextNanos,
+                    expireAfter,
+                    Hash.of(DOMAIN, chain.bytes(), entryHash.bytes()),
+                    first && expireAfter == 0);
         }
 
         GroupFacts expiringAfter(long nanos) {
-            return new GroupFacts(index, effectiveNanos, nanos, chain);
+            return new GroupFacts(index, effectiveNanos, nanos, chain, firstRevision);
         }
 
         Bytes encode() {
-            return new ByteWriter(LENGTH)
-                    .u8(VERSION)
-                    .u64(index)
-                    .u64(effectiveNanos)
-                    .u64(expireAfter)
+            ByteWriter out = new ByteWriter(LENGTH).u8(VERSION).u64(index).u64(effectiveNanos);
+            return (firstRevision ? out : out.u64(expireAfter))
                     .raw(chain.bytes())
                     .toBytes();
         }

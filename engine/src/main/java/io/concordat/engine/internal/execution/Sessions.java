@@ -34,6 +34,7 @@ public final class Sessions {
     private final List<Session> dirty = new ArrayList<>();
     private final TreeMap<Bytes, Long> emitted = new TreeMap<>();
     private final TreeSet<Bytes> overflown = new TreeSet<>();
+    private boolean firstRevision;
 
     /** Decodes the sessions of {@code state}. */
     Sessions(KeyedState state, Limits limits, StateQuota quota) throws MalformedException {
@@ -63,6 +64,16 @@ public final class Sessions {
                         "session " + session.id() + " lacks replies or events that its numbers promise");
             }
         }
+    }
+
+    /** Whether the current batch is executed under {@link FirstRevision}. */
+    boolean firstRevision() {
+        return firstRevision;
+    }
+
+    void firstRevision(boolean applies) {
+        firstRevision = applies;
+        quota.suspend(applies);
     }
 
     private void add(Session session) {
@@ -126,7 +137,7 @@ public final class Sessions {
 
     /** From now on {@link #hasEnded} is true for {@code id}, or {@link #leastIndex} is above {@code index}. */
     public void neverAgain(Bytes id, long index) {
-        ended.add(id, index);
+        ended.add(id, index, firstRevision);
     }
 
     /** An OPEN that names an older log index may be a copy from a session whose end is no longer stored. */
@@ -260,7 +271,7 @@ public final class Sessions {
         state.remove(StateKeys.session(session.id()));
         session.replies.values().forEach(g -> state.remove(StateKeys.replies(session.id(), g.firstNumber())));
         session.events.keySet().forEach(n -> state.remove(StateKeys.event(session.id(), n)));
-        ended.add(session.id(), session.openedAt);
+        ended.add(session.id(), session.openedAt, firstRevision);
     }
 
     /** Writes changed sessions to the state and returns the events of the batch, by session id. */
@@ -268,7 +279,9 @@ public final class Sessions {
         for (Session session : dirty) {
             session.dirty = false;
             if (byId.get(session.id()) == session) {
-                state.put(StateKeys.session(session.id()), session.encode());
+                state.put(
+                        StateKeys.session(session.id()),
+                        firstRevision ? session.encodeForFirstRevision() : session.encode());
             }
         }
         dirty.clear();
@@ -332,7 +345,7 @@ public final class Sessions {
             this.most = most;
             StateKeys.each(state, StateKeys.ENDED, (key, value) -> {
                 ByteReader in = new ByteReader(value);
-                Ended session = new Ended(in.raw(StateKeys.ID_LENGTH).compact(), in.u64());
+                Ended session = new Ended(in.raw(StateKeys.ID_LENGTH).compact(), in.remaining() == 0 ? 0 : in.u64());
                 in.end();
                 bySequence.put(key.u64(), session);
                 key.end();
@@ -350,18 +363,20 @@ public final class Sessions {
             return leastIndex;
         }
 
-        void add(Bytes id, long openedAt) {
+        void add(Bytes id, long openedAt, boolean firstRevision) {
             long sequence = bySequence.isEmpty() ? 1 : bySequence.lastKey() + 1;
             bySequence.put(sequence, new Ended(id, openedAt));
             ids.add(id);
             state.put(
                     StateKeys.ended(sequence),
-                    new ByteWriter(24).raw(id).u64(openedAt).toBytes());
+                    firstRevision
+                            ? id
+                            : new ByteWriter(24).raw(id).u64(openedAt).toBytes());
             while (bySequence.size() > most) {
                 var oldest = bySequence.pollFirstEntry();
                 ids.remove(oldest.getValue().id());
                 state.remove(StateKeys.ended(oldest.getKey()));
-                if (oldest.getValue().openedAt() >= leastIndex) {
+                if (!firstRevision && oldest.getValue().openedAt() >= leastIndex) {
                     leastIndex = oldest.getValue().openedAt() + 1;
                     state.put(
                             StateKeys.MIN_INDEX,

@@ -32,6 +32,7 @@ final class StateQuota {
     private final MerkleState state;
     private final Bounds bounds;
     private final TreeMap<Bytes, Long> used = new TreeMap<>();
+    private boolean suspended;
 
     StateQuota(MerkleState state, Bounds bounds) throws MalformedException {
         this.state = state;
@@ -45,11 +46,13 @@ final class StateQuota {
 
     /** Whether {@code client} may add {@code growth} bytes, which the state holds already. */
     boolean admits(Bytes client, long growth) {
-        return growth <= 0 || (state.bytes() <= bounds.total() && used(client) + growth <= bounds.perClient());
+        return suspended
+                || growth <= 0
+                || (state.bytes() <= bounds.total() && used(client) + growth <= bounds.perClient());
     }
 
     boolean nearlyFull(Bytes client) {
-        return state.bytes() + MARGIN > bounds.total() || used(client) + MARGIN > bounds.perClient();
+        return !suspended && (state.bytes() + MARGIN > bounds.total() || used(client) + MARGIN > bounds.perClient());
     }
 
     /**
@@ -57,7 +60,7 @@ final class StateQuota {
      * everything end last. It does not depend on free space, which other clients control.
      */
     long eventsPerKey(boolean acknowledged) {
-        return bounds.total() / 8 * (acknowledged ? 3 : 2);
+        return suspended ? Long.MAX_VALUE : bounds.total() / 8 * (acknowledged ? 3 : 2);
     }
 
     /**
@@ -65,7 +68,14 @@ final class StateQuota {
      * more than is free. A 64th is always allowed, because commands that free space have replies too.
      */
     long unacknowledgedPerKey() {
-        return Math.max(bounds.total() / 64, Math.min(bounds.total() / 8, bounds.total() - state.bytes()));
+        return suspended
+                ? Long.MAX_VALUE
+                : Math.max(bounds.total() / 64, Math.min(bounds.total() / 8, bounds.total() - state.bytes()));
+    }
+
+    /** While suspended, nothing is counted or refused: {@link FirstRevision} has no quota. */
+    void suspend(boolean suspend) {
+        suspended = suspend;
     }
 
     private long used(Bytes client) {
@@ -73,7 +83,7 @@ final class StateQuota {
     }
 
     void charge(Bytes client, long growth) {
-        long rest = growth;
+        long rest = suspended ? 0 : growth;
         if (rest != 0) {
             rest = add(client, rest);
         }

@@ -282,6 +282,11 @@ final class UserMachine {
         }
 
         @Override
+        public int revision() {
+            return sessions.firstRevision() ? 1 : Command.super.revision();
+        }
+
+        @Override
         public void emit(Bytes toSession, Bytes event) {
             emitted.add(new Emitted(Objects.requireNonNull(toSession), Objects.requireNonNull(event)));
         }

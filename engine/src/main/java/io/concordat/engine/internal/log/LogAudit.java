@@ -105,7 +105,7 @@ public final class LogAudit {
 
     /** A forged log may be valid for members with forged keys, so the keys must come from outside the log. */
     private static void mustBeKnown(@Nullable Membership known, Membership found, int group) throws StorageException {
-        if (known != null && !known.withoutClients().equals(found)) {
+        if (known != null && !known.withoutClients().equals(found.withoutClients())) {
             throw refuted(group, RecordKind.BATCH, 1, "its members are not those of the cluster's file");
         }
     }

@@ -41,7 +41,7 @@ final class LogContents {
     private final long watched;
     private final @Nullable LogStart start;
     private @Nullable LogTail atSnapshot;
-    private @Nullable Hash genesis;
+    private @Nullable LogEntry genesis;
 
     private LogContents(@Nullable LogStart start, long watched) {
         this.start = start;
@@ -165,9 +165,18 @@ final class LogContents {
 
     /** Every member starts from the same entry; another one means another cluster's configuration file. */
     private void mustBeginWith(LogSetup setup) throws StorageException {
-        Hash found = genesis;
+        LogEntry first = genesis;
+        if (first == null) {
+            return;
+        }
+        Hash found = first.hash();
+        // Data format 1 also stored the keys of clients, which may have changed since.
+        Membership stored = first.batch().membership();
+        boolean sameMembers = stored != null
+                && !stored.clientKeys().isEmpty()
+                && stored.withoutClients().equals(setup.genesis().withoutClients());
         Hash expected = LogChain.genesis(setup.context(), setup.genesis()).hash();
-        if (found != null && !found.equals(expected)) {
+        if (!sameMembers && !found.equals(expected)) {
             throw new StorageException(
                     ErrorCode.WRONG_CONFIGURATION,
                     "the log starts from genesis " + found + ", the configuration given is " + expected);
@@ -182,7 +191,7 @@ final class LogContents {
         if (membership != null) {
             configurations.add(new ConfigurationAt(entry.index(), membership));
         }
-        genesis = entry.index() == 1 ? entry.hash() : genesis;
+        genesis = entry.index() == 1 ? entry : genesis;
         lastProposedNanos = Math.max(lastProposedNanos, entry.batch().proposedNanos());
         tail = new LogTail(entry.term(), entry.index(), entry.hash());
         seen = entry.index() == watched ? tail : seen;

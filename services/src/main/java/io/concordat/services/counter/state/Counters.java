@@ -54,7 +54,12 @@ public final class Counters implements StateMachine {
     public Bytes apply(Command command) {
         CounterReply reply;
         try {
-            reply = execute(CounterMessages.decode(command.bytes(), nameBytes), command.clusterNanos());
+            CounterCommand decoded = CounterMessages.decode(command.bytes(), nameBytes);
+            if (command.revision() == 1
+                    && (decoded instanceof CounterCommand.Delete || decoded instanceof CounterCommand.Expire)) {
+                throw new MalformedException("no operation of revision 1");
+            }
+            reply = execute(decoded, command.clusterNanos());
         } catch (MalformedException e) {
             reply = CounterReply.refused(ErrorCode.MALFORMED, 0);
         }
