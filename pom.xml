@@ -39,6 +39,8 @@
     <module>simulation</module>
     <module>remote</module>
     <module>node</module>
+    <module>spring-boot-starter</module>
+    <module>compatibility</module>
     <module>jepsen</module>
     <module>cli</module>
     <module>examples</module>
@@ -51,6 +53,9 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- Generated code runs with protobuf 3 and 4 only if it is generated and compiled with 3 (ADR "Shared libraries"). -->
+    <protoc.version>3.21.12</protoc.version>
+    <protobuf.compile.version>3.25.8</protobuf.compile.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.18</logback.version>
     <picocli.version>4.7.7</picocli.version>
@@ -145,6 +150,11 @@
       <dependency>
         <groupId>io.concordat</groupId>
         <artifactId>concordat-records</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordat</groupId>
+        <artifactId>concordat-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -301,7 +311,7 @@
           <!-- The newest for Maven 3.8. -->
           <version>3.10.3</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protocVersion>${protoc.version}</protocVersion>
             <!-- A .proto file stands beside the Java code that owns it. -->
             <sourceDirectories>
               <sourceDirectory>${project.basedir}/src/main/java</sourceDirectory>

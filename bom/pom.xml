@@ -97,6 +97,11 @@
         <artifactId>concordat-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.concordat</groupId>
+        <artifactId>concordat-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

@@ -16,6 +16,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.compile.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -20,6 +20,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.compile.version}</version>
     </dependency>
   </dependencies>
   <build>

@@ -16,6 +16,14 @@ module io.concordat.core {
     exports io.concordat.protocol;
     exports io.concordat.runtime;
     exports io.concordat.transport;
+    exports io.concordat.runtime.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.services,
+            io.concordat.storage;
 
     // Protobuf reads the fields of generated classes by reflection.
     exports io.concordat.crypto.wire to

@@ -2,7 +2,10 @@ package io.concordat;
 
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
+import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.runtime.internal.Libraries;
+import io.concordat.runtime.internal.Providers;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.ArrayList;
@@ -98,16 +101,32 @@ public final class NodeBuilder {
      *
      * @throws StartRefused if the directory belongs to another node, is damaged or in use, if settings or groups are
      *     invalid, or if a command of the log stops the state machine
-     * @throws IllegalStateException if an artifact is missing on the class path, or is there twice
+     * @throws IllegalStateException if an artifact is missing on the class path, is there twice or is too old
      */
     public Node start() throws StartRefused {
-        if (home != null && !alone) {
-            return provider(ServiceLoader.load(NodeProvider.class)).start(home, machines, settings, failed);
-        }
-        if (machines.isEmpty()) {
+        Path member = alone ? null : home;
+        if (member == null && machines.isEmpty()) {
             throw new IllegalStateException("nothing to replicate: mount a state machine with host(name, machine)");
         }
-        return provider(ServiceLoader.load(NodeProvider.class)).startAlone(home, machines, settings, failed);
+        // A file channel closes itself in an interrupted thread, also one that a class loader reads from.
+        boolean interrupted = Thread.interrupted();
+        try {
+            Libraries.check();
+            NodeProvider provider =
+                    provider(Providers.find(NodeBuilder.class, from -> ServiceLoader.load(NodeProvider.class, from)));
+            return member == null
+                    ? provider.startAlone(home, machines, settings, failed)
+                    : provider.start(member, machines, settings, failed);
+        } catch (StartRefused e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new StartRefused(ErrorCode.NOT_READY, "the start was interrupted; start the node again", e);
+            }
+            throw e;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Returns the only provider; the exception names the artifact to add or remove. */

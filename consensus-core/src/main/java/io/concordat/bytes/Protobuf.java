@@ -32,6 +32,9 @@ public final class Protobuf {
                     .parseFrom(encoded.backingArray(), encoded.backingOffset(), encoded.length());
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedException("a Protobuf message: " + e.getMessage(), e);
+        } catch (StackOverflowError e) {
+            // The program may bring a protobuf before 3.25.5, which skips unknown groups without a limit of depth.
+            throw new MalformedException("a Protobuf message: it is nested too deeply");
         }
     }
 

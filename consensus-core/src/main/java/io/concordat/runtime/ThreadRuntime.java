@@ -4,16 +4,16 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.Uninterruptibly;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +24,17 @@ import org.slf4j.LoggerFactory;
 public final class ThreadRuntime implements HostRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadRuntime.class);
 
+    /** How long {@link #close} waits before it interrupts a task, such as a state machine that blocks. */
+    private static final Duration LAST_TASKS = Duration.ofSeconds(5);
+
     private final String name;
+    private final OwnedThreads threads = new OwnedThreads();
     private final Clock clock = new SystemClock();
     private final RandomSource random = SeededRandom.fromEntropy();
     private final Consumer<Throwable> failures;
     private final List<ThreadLoop> loops = new ArrayList<>();
     private final ExecutorService pool;
+    private boolean closed;
 
     /** {@code name} is the prefix of all thread names, to distinguish several nodes in one JVM. */
     public ThreadRuntime(String name) {
@@ -40,13 +45,8 @@ public final class ThreadRuntime implements HostRuntime {
     public ThreadRuntime(String name, Consumer<Throwable> failures) {
         this.name = name;
         this.failures = failures;
-        int threads = Math.max(1, Runtime.getRuntime().availableProcessors());
-        AtomicInteger count = new AtomicInteger();
-        pool = new ThreadPoolExecutor(threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, name + "-pool-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        pool = Executors.newFixedThreadPool(
+                Runtime.getRuntime().availableProcessors(), threads.factory(name + "-pool"));
     }
 
     @Override
@@ -70,9 +70,12 @@ public final class ThreadRuntime implements HostRuntime {
     }
 
     private Loop newLoop(String loopName, boolean lasting) {
-        ThreadLoop loop = new ThreadLoop(name + "-" + loopName, clock, failures, lasting);
+        ThreadLoop loop = new ThreadLoop(name + "-" + loopName, clock, failures, lasting, threads);
         synchronized (loops) {
             loops.add(loop);
+            if (closed) {
+                loop.close();
+            }
         }
         return loop;
     }
@@ -92,16 +95,37 @@ public final class ThreadRuntime implements HostRuntime {
         });
     }
 
-    /** Runs all submitted tasks, then ends the threads. Idempotent. */
+    /** Whether the caller is a task of this runtime. Such a caller must not wait for other tasks. */
+    public boolean runsCurrentThread() {
+        synchronized (loops) {
+            return threads.ownsCurrentThread() || loops.stream().anyMatch(ThreadLoop::runsCurrentThread);
+        }
+    }
+
+    /**
+     * Runs all submitted tasks and waits for the threads to end, also in an interrupted thread. A task that blocks is
+     * interrupted after five seconds. A task that closes its own runtime does not wait. Idempotent.
+     */
     @Override
     public void close() {
         List<ThreadLoop> open;
         synchronized (loops) {
+            closed = true;
             open = List.copyOf(loops);
-            loops.clear();
         }
-        open.forEach(ThreadLoop::close);
+        boolean waits = !runsCurrentThread();
+        long deadline = System.nanoTime() + LAST_TASKS.toNanos();
+        for (ThreadLoop loop : open) {
+            loop.close();
+            // One after the other: the last tasks of a loop may submit to later loops and to the pool.
+            if (waits) {
+                Uninterruptibly.join(Duration.ofNanos(deadline - System.nanoTime()), loop.thread);
+            }
+        }
         pool.shutdown();
+        if (waits) {
+            threads.awaitEnd(Duration.ofNanos(deadline - System.nanoTime()));
+        }
     }
 
     private static final class SystemClock implements Clock {
@@ -133,6 +157,9 @@ public final class ThreadRuntime implements HostRuntime {
         /** True while a thread runs tasks: the loop's own, or that of a caller. Guards all confined state. */
         private final AtomicBoolean busy = new AtomicBoolean();
 
+        /** The caller that runs its own task now. Not volatile: a thread only compares it with itself. */
+        private @Nullable Thread caller;
+
         private volatile boolean waiting;
         private volatile boolean asleep;
         private volatile boolean closing;
@@ -140,12 +167,11 @@ public final class ThreadRuntime implements HostRuntime {
         private volatile boolean outlived;
 
         /** @param lasting whether tasks submitted after the end are run by their callers instead of being dropped */
-        ThreadLoop(String name, Clock clock, Consumer<Throwable> failures, boolean lasting) {
+        ThreadLoop(String name, Clock clock, Consumer<Throwable> failures, boolean lasting, OwnedThreads threads) {
             this.lasting = lasting;
             this.clock = clock;
             this.failures = failures;
-            thread = new Thread(this::run, name);
-            thread.setDaemon(true);
+            thread = threads.create(name, this::run);
             thread.start();
         }
 
@@ -161,7 +187,8 @@ public final class ThreadRuntime implements HostRuntime {
 
         @Override
         public void executeHereWhenIdle(Runnable task) {
-            if (!busy.compareAndSet(false, true)) {
+            // The interrupt is meant for the caller, and would close the files that the task uses.
+            if (Thread.currentThread().isInterrupted() || !busy.compareAndSet(false, true)) {
                 execute(task);
                 return;
             }
@@ -169,7 +196,9 @@ public final class ThreadRuntime implements HostRuntime {
             // closing loop runs the task as a late one, because other late tasks may have arrived meanwhile.
             boolean first = !closing && tasks.isEmpty();
             if (first) {
+                caller = Thread.currentThread();
                 guarded(task);
+                caller = null;
             }
             // Other tasks may have arrived meanwhile. Their callers have woken the thread, which waits for this
             // release.
@@ -190,17 +219,20 @@ public final class ThreadRuntime implements HostRuntime {
             return timer;
         }
 
-        /** Runs the submitted tasks, drops timers, and returns when the thread has ended. */
+        /** The thread runs the submitted tasks, drops timers, and ends. */
         void close() {
             closing = true;
             LockSupport.unpark(thread);
+        }
+
+        private boolean runsCurrentThread() {
+            return caller == Thread.currentThread();
+        }
+
+        /** With the flag set, parking returns at once, and the next task that uses a file channel closes it. */
+        private void clearInterrupt() {
             if (Thread.currentThread() == thread) {
-                return;
-            }
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+                Thread.interrupted();
             }
         }
 
@@ -236,6 +268,7 @@ public final class ThreadRuntime implements HostRuntime {
             // thread.
             waiting = true;
             while (!busy.compareAndSet(false, true)) {
+                clearInterrupt();
                 LockSupport.park(this);
             }
             waiting = false;
@@ -299,6 +332,7 @@ public final class ThreadRuntime implements HostRuntime {
                 if (work) {
                     return;
                 }
+                clearInterrupt();
                 if (next == null) {
                     LockSupport.park(this);
                 } else {
@@ -318,6 +352,7 @@ public final class ThreadRuntime implements HostRuntime {
         }
 
         private void guarded(Runnable task) {
+            clearInterrupt();
             try {
                 task.run();
             } catch (Throwable e) {

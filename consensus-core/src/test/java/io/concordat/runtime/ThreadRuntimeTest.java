@@ -7,11 +7,15 @@ import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.runtime.ThreadRuntime.ThreadLoop;
+import io.concordat.runtime.internal.OwnedThreads;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -149,7 +153,7 @@ class ThreadRuntimeTest {
                 return 0;
             }
         };
-        loop.set(new ThreadLoop("lasting", closing, failures::add, true));
+        loop.set(new ThreadLoop("lasting", closing, failures::add, true, new OwnedThreads()));
         loop.get().schedule(1_000_000_000, () -> {});
         assertThat(await(closed)).isTrue();
         CountDownLatch ran = new CountDownLatch(1);
@@ -251,7 +255,7 @@ class ThreadRuntimeTest {
                 return 0;
             }
         };
-        ThreadLoop loop = new ThreadLoop("timers", manual, failures::add, false);
+        ThreadLoop loop = new ThreadLoop("timers", manual, failures::add, false, new OwnedThreads());
         List<String> ran = Collections.synchronizedList(new ArrayList<>());
         CountDownLatch done = new CountDownLatch(1);
         loop.schedule(30_000_000, () -> {
@@ -264,6 +268,38 @@ class ThreadRuntimeTest {
         assertThat(done.await(5, TimeUnit.SECONDS)).isTrue();
         loop.close();
         assertThat(ran).containsExactly("early", "late");
+    }
+
+    @Test
+    void anInterruptedThreadClosesTheRuntimeWholeAndKeepsItsFlag() {
+        Thread closer = Thread.currentThread();
+        List<Thread> used = new CopyOnWriteArrayList<>();
+        AtomicBoolean closed = new AtomicBoolean();
+        Runnable untilTheCloserWaits = () -> {
+            while (closer.getState() != Thread.State.TIMED_WAITING && !closed.get()) {
+                Thread.onSpinWait();
+            }
+            used.add(Thread.currentThread());
+        };
+        runtime.newLoop("busy").execute(untilTheCloserWaits);
+        runtime.pool().execute(untilTheCloserWaits);
+        closer.interrupt();
+        runtime.close();
+        closed.set(true);
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(used).hasSize(2).noneMatch(Thread::isAlive);
+    }
+
+    @Test
+    void anInterruptOfACallerOrOfAnEarlierTaskReachesNoTask() throws Exception {
+        Loop loop = runtime.newLoop("flag");
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+        loop.execute(() -> Thread.currentThread().interrupt());
+        Thread.currentThread().interrupt();
+        loop.executeHereWhenIdle(
+                () -> interrupted.complete(Thread.currentThread().isInterrupted()));
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(interrupted.get(20, TimeUnit.SECONDS)).isFalse();
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -43,15 +44,20 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
                 endpoint.dial(channel, pinned, ClientHandshake.this);
             }
         });
-        loops.connect(bootstrap, target, cause -> result.refused(explain(cause)));
+        loops.connect(bootstrap, target, cause -> refuse(explain(cause)));
     }
 
-    /** Exactly one is called, once, on the event loop. */
+    /** Exactly one is called, once; {@link #accepted} on the event loop. */
     interface Result {
         /** Puts its own handler in the place of {@code hello}. */
         void accepted(ChannelHandlerContext ctx, ClientHandshake hello, Hello theirs);
 
         void refused(RejectReason refusal);
+
+        /** The host name has no address. */
+        default void unresolved(RejectReason refusal) {
+            refused(refusal);
+        }
     }
 
     @Override
@@ -111,12 +117,17 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
                 return new RejectReason(ErrorCode.MALFORMED, String.valueOf(at.getMessage()));
             }
         }
-        return new RejectReason(ErrorCode.CONNECTION_LOST, String.valueOf(cause.getMessage()));
+        return new RejectReason(
+                ErrorCode.CONNECTION_LOST, Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }
 
     private void fail(ChannelHandlerContext ctx, RejectReason refusal) {
         Endpoint.stopReading(ctx.channel());
         ctx.close();
+        refuse(refusal);
+    }
+
+    private void refuse(RejectReason refusal) {
         if (!decided) {
             decide();
             result.refused(refusal);

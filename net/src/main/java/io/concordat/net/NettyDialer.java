@@ -14,7 +14,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.DecoderException;
-import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -33,7 +33,7 @@ public final class NettyDialer implements ClientDialer {
     private final Config config;
     private final Endpoint endpoint;
     private final IoLoops loops;
-    private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private volatile boolean closed;
 
     /**
@@ -73,7 +73,7 @@ public final class NettyDialer implements ClientDialer {
         }
         ConnectionRole role = config.admin() ? ConnectionRole.ADMIN : ConnectionRole.CLIENT;
         Hello hello = endpoint.hello(role, node, null, 0, Hello.NO_FACTS);
-        new ClientHandshake(endpoint, hello, new Opening(listener, config.limits())).dial(loops, channels, address);
+        new ConnectAttempt(endpoint, loops, channels, hello, new Opening(listener, config.limits())).start(address);
     }
 
     /**

@@ -18,10 +18,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.GlobalEventExecutor;
-import java.io.IOException;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Map;
@@ -30,8 +29,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +51,8 @@ public final class NettyTransport implements Transport {
     private final Endpoint endpoint;
     private final WireCounters counters = new WireCounters();
     private final IoLoops loops;
-    private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final HostNames.Lookup lookup;
+    private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final Map<Integer, InetSocketAddress> addresses = new ConcurrentHashMap<>();
     private volatile SortedMap<Integer, PeerLink> links = Collections.emptySortedMap();
     private volatile @Nullable PortRole peerRole;
@@ -62,9 +60,9 @@ public final class NettyTransport implements Transport {
     private volatile @Nullable Channel peerPort;
     private volatile @Nullable Channel clientPort;
     /** Each port computes its handshakes on a thread of its own, so that established connections are not delayed. */
-    private final ExecutorService peerHandshakes;
+    private final Executor peerHandshakes;
 
-    private final ExecutorService clientHandshakes;
+    private final Executor clientHandshakes;
 
     private boolean closed;
 
@@ -105,17 +103,18 @@ public final class NettyTransport implements Transport {
     }
 
     public NettyTransport(Config config) {
+        this(config, SocketKind.best(), InetAddress::getAllByName);
+    }
+
+    NettyTransport(Config config, SocketKind sockets, HostNames.Lookup lookup) {
+        this.lookup = lookup;
         this.config = config;
         endpoint = new Endpoint(
                 config.self(), config.cluster(), config.agreed(), config.security(), config.limits(), counters);
-        loops = new IoLoops("io-node-" + config.self(), config.ioThreads());
-        peerHandshakes = handshakeThread("peer-handshake-node-");
-        clientHandshakes = handshakeThread("handshake-node-");
+        loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
+        peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
+        clientHandshakes = loops.worker("handshake-node-" + config.self());
         config.peers().forEach(this::locate);
-    }
-
-    private ExecutorService handshakeThread(String name) {
-        return Executors.newSingleThreadExecutor(new DefaultThreadFactory(name + config.self(), true));
     }
 
     /** Where {@code node} listens for nodes from now on; used by the next dial. */
@@ -128,7 +127,7 @@ public final class NettyTransport implements Transport {
     /**
      * Binds both ports without accepting yet, so that ephemeral ports are known before {@link #start}. Idempotent.
      *
-     * @throws UncheckedIOException if a port is taken
+     * @throws UncheckedIOException around a {@link java.net.BindException}, if a port cannot be opened
      */
     public synchronized void bind() {
         if (peerPort == null && !closed) {
@@ -240,11 +239,10 @@ public final class NettyTransport implements Transport {
         links.values().forEach(PeerLink::close);
         channels.close();
         loops.close();
-        peerHandshakes.shutdownNow();
-        clientHandshakes.shutdownNow();
     }
 
-    private Channel listen(InetSocketAddress address, boolean forPeers) {
+    private Channel listen(InetSocketAddress wanted, boolean forPeers) {
+        InetSocketAddress address = ListenAddress.resolve(wanted, lookup);
         PendingHandshakes pending = new PendingHandshakes(config.limits().halfOpenConnections(), counters);
         // A member opens a connection per lane, and all members may come at once.
         int perSecond = config.limits().handshakesPerSecond()
@@ -265,8 +263,7 @@ public final class NettyTransport implements Transport {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new UncheckedIOException(new IOException(
-                    "cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause()));
+            throw ListenAddress.notBound(address, bound.cause());
         }
         channels.add(bound.channel());
         return bound.channel();

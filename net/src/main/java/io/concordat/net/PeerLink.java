@@ -17,7 +17,9 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final Lane[] LANES = Lane.values();
+    private static final int MOST_LOGGED = 8;
 
     private final Endpoint endpoint;
     private final int node;
@@ -47,6 +50,9 @@ final class PeerLink {
     private final @Nullable PeerDialler dialler;
     private volatile LaneChannel @Nullable [] connected;
     private volatile @Nullable RejectReason refusal;
+    /** What the log says since the last connection: a peer that is down is dialled every second. */
+    private final Set<String> logged = new HashSet<>();
+
     private long generation;
     private @Nullable PeerHello theirs;
     /**
@@ -175,6 +181,7 @@ final class PeerLink {
             }
             LOG.info("node {}: connected to node {}", endpoint.self(), node);
             refusal = null;
+            logged.clear();
             connected = all;
             if (dialler != null) {
                 dialler.succeeded();
@@ -213,6 +220,12 @@ final class PeerLink {
             dialler.slowDown();
         }
         lost(ofGeneration, false, why.toString());
+    }
+
+    private boolean isNews(String cause) {
+        synchronized (lock) {
+            return !closed && logged.size() < MOST_LOGGED && logged.add(cause);
+        }
     }
 
     void close() {
@@ -367,7 +380,7 @@ final class PeerLink {
             for (Lane lane : Lane.values()) {
                 Hello hello = endpoint.hello(ConnectionRole.PEER, node, lane, generation, facts);
                 var result = new Opening(link, lane, generation);
-                new ClientHandshake(endpoint, hello, result).dial(loops, channels, target);
+                new ConnectAttempt(endpoint, loops, channels, hello, result).start(target);
             }
         }
 
@@ -410,6 +423,22 @@ final class PeerLink {
 
         @Override
         public void refused(RejectReason refusal) {
+            if (refusal.code() == ErrorCode.CONNECTION_LOST && link.isNews(refusal.message())) {
+                LOG.info("node {}: no connection to node {}: {}", link.endpoint.self(), link.node, refusal.message());
+            }
+            link.refused(generation, refusal);
+        }
+
+        @Override
+        public void unresolved(RejectReason refusal) {
+            if (link.isNews("unresolved")) {
+                LOG.warn(
+                        "node {}: node {} cannot be reached: {}. The lookup is repeated every second."
+                                + " Check the name service, and the host in cluster.toml.",
+                        link.endpoint.self(),
+                        link.node,
+                        refusal.message());
+            }
             link.refused(generation, refusal);
         }
     }

@@ -191,7 +191,7 @@ public final class TlsIdentity {
         static X509Certificate around(Ed25519Key key) throws GeneralSecurityException, IOException {
             X500Name name = new X500Name("CN=concordat");
             V3TBSCertificateGenerator fields = new V3TBSCertificateGenerator();
-            fields.setSerialNumber(new ASN1Integer(1));
+            fields.setSerialNumber(new ASN1Integer(1L)); // older versions have no constructor for int
             fields.setSignature(ED25519);
             fields.setIssuer(name);
             fields.setSubject(name);

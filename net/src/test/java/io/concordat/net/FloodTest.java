@@ -1,6 +1,7 @@
 package io.concordat.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
@@ -11,6 +12,7 @@ import io.concordat.transport.Transport.ClientConnection;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -132,11 +134,13 @@ class FloodTest {
     /** The flood alone would take the port twelve seconds; a client gives up after five. */
     @Test
     void X4_aClientConnectsWhileAnotherAddressFloods() throws Exception {
+        InetAddress other = TestCluster.secondLoopback();
+        assumeTrue(other instanceof Inet4Address, "this system has one IPv4 loopback address");
         try (TestCluster cluster = new TestCluster(false, 1)) {
             NettyTransport transport = started(cluster, limits(32 << 20, 64 << 20, 8));
             InetSocketAddress port = transport.clientAddress();
             for (int i = 0; i < 100; i++) {
-                Socket flood = new Socket(port.getAddress(), port.getPort(), InetAddress.getByName("127.0.0.2"), 0);
+                Socket flood = new Socket(port.getAddress(), port.getPort(), other, 0);
                 sockets.add(flood);
                 flood.getOutputStream().write(wire(hello(cluster).toFrame()));
             }

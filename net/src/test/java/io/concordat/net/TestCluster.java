@@ -4,8 +4,11 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.net.Security.PinnedTrust;
 import io.concordat.transport.Frame;
+import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +42,15 @@ final class TestCluster implements AutoCloseable {
 
     static InetSocketAddress loopback(int port) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    /** Linux answers on all of 127/8; other systems have ::1 as their only second loopback address. */
+    static InetAddress secondLoopback() throws IOException {
+        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
+            return probe.getInetAddress();
+        } catch (BindException e) {
+            return InetAddress.getAllByName("::1")[0];
+        }
     }
 
     static Ed25519Key unknownKey() {
@@ -75,11 +87,15 @@ final class TestCluster implements AutoCloseable {
     }
 
     NettyTransport.Config config(int node) {
+        return config(node, loopback(0));
+    }
+
+    NettyTransport.Config config(int node, InetSocketAddress peerListen) {
         return new NettyTransport.Config(
                 node,
                 CLUSTER,
                 AGREED,
-                loopback(0),
+                peerListen,
                 loopback(0),
                 peerAddresses,
                 security(keys.get(node)),
@@ -89,7 +105,11 @@ final class TestCluster implements AutoCloseable {
 
     /** A bound transport; the other nodes of this cluster made later will know its address. */
     NettyTransport bound(NettyTransport.Config config) {
-        NettyTransport transport = new NettyTransport(config);
+        return bound(config, SocketKind.best(), InetAddress::getAllByName);
+    }
+
+    NettyTransport bound(NettyTransport.Config config, SocketKind sockets, HostNames.Lookup lookup) {
+        NettyTransport transport = new NettyTransport(config, sockets, lookup);
         open.add(transport);
         transport.bind();
         peerAddresses.put(config.self(), transport.peerAddress());

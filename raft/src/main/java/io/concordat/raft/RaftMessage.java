@@ -1,7 +1,6 @@
 package io.concordat.raft;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.GeneratedMessage;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.concordat.batch.Batch;
@@ -407,7 +406,7 @@ public sealed interface RaftMessage extends Message {
             RaftMessage decode(Input input, B body) throws MalformedException;
         }
 
-        private record Kind<M extends RaftMessage, B extends GeneratedMessage>(
+        private record Kind<M extends RaftMessage, B extends com.google.protobuf.Message>(
                 Class<M> type, Parser<B> parser, Function<M, MessageLite.Builder> encoder, Decoder<B> decoder) {
             Bytes encode(RaftMessage message) {
                 return Protobuf.encode(encoder.apply(type.cast(message)));

@@ -4,10 +4,12 @@ import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
 import io.concordat.files.ConfigRefused;
 import io.concordat.protocol.ProtocolFactory;
+import io.concordat.runtime.internal.Providers;
 import java.util.ServiceLoader;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The protocols on the class path, by name. */
 public final class Protocols {
@@ -42,14 +44,30 @@ public final class Protocols {
 
     private static TreeMap<String, ProtocolFactory> all() {
         TreeMap<String, ProtocolFactory> found = new TreeMap<>();
-        for (ProtocolFactory factory : ServiceLoader.load(ProtocolFactory.class)) {
+        for (ProtocolFactory factory :
+                Providers.find(Protocols.class, from -> ServiceLoader.load(ProtocolFactory.class, from))) {
             ProtocolFactory other = found.put(factory.name(), factory);
             if (other != null) {
                 throw new IllegalStateException("protocol " + factory.name() + " is on the class path twice: "
                         + location(other) + " and " + location(factory));
             }
         }
+        // A tool that merges jars keeps one service file of a name by default, so only one protocol is listed there.
+        found.computeIfAbsent("raft", name -> builtIn("io.concordat.raft.RaftFactory"));
+        found.computeIfAbsent("pbft", name -> builtIn("io.concordat.pbft.PbftFactory"));
         return found;
+    }
+
+    /** Null if the program has excluded its artifact. */
+    private static @Nullable ProtocolFactory builtIn(String className) {
+        try {
+            return Class.forName(className)
+                    .asSubclass(ProtocolFactory.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            return null;
+        }
     }
 
     private static String location(ProtocolFactory factory) {

@@ -5,6 +5,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.runtime.internal.Providers;
 import io.concordat.services.counter.state.Counters;
 import io.concordat.services.limiter.state.Limiters;
 import io.concordat.services.lock.LockMessages.LockLimits;
@@ -32,7 +33,8 @@ public final class ServiceCatalog {
     }
 
     public static ServiceCatalog onClassPath() {
-        return new ServiceCatalog(ServiceLoader.load(ServiceProvider.class));
+        return new ServiceCatalog(
+                Providers.find(ServiceCatalog.class, from -> ServiceLoader.load(ServiceProvider.class, from)));
     }
 
     private static String location(ServiceProvider provider) {

@@ -1,0 +1,49 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.concordat</groupId>
+    <artifactId>concordat</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>concordat-compatibility</artifactId>
+  <name>Concordat compatibility tests</name>
+  <description>Runs the other modules with the oldest libraries that they support, and in class loaders of their own.</description>
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- As Spring Boot 3.0 manages them. -->
+    <spring-boot.version>3.0.13</spring-boot.version>
+    <netty.version>4.1.101.Final</netty.version>
+    <micrometer.version>1.10.13</micrometer.version>
+    <jackson.version>2.14.3</jackson.version>
+    <slf4j.version>2.0.9</slf4j.version>
+    <!-- As other libraries of such a program bring them. -->
+    <protobuf.version>3.21.9</protobuf.version>
+    <bouncycastle.version>1.73</bouncycastle.version>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
