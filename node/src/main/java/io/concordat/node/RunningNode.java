@@ -103,8 +103,11 @@ public final class RunningNode extends HostedNode {
         @Nullable RocksDisk disk = null;
         @Nullable NettyTransport transport = null;
         try {
-            disk = disk(home.resolve(NodeFile.DATA), cluster, own);
-            transport = new NettyTransport(wiring(cluster, own, entry, key, groups));
+            DataDirectory directory = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), own.node());
+            OriginFile origin = new OriginFile(home, cluster);
+            disk = disk(directory, cluster, own, origin);
+            origin.reconcile(directory, disk);
+            transport = new NettyTransport(wiring(cluster, own, key, groups, directory.migrated()));
             transport.bind();
             HostSetup setup = new HostSetup(
                     entry.node(),
@@ -237,9 +240,10 @@ public final class RunningNode extends HostedNode {
         }
     }
 
-    private static RocksDisk disk(Path data, ClusterFile cluster, NodeFile own) throws IOException {
-        DataDirectory directory = DataDirectory.open(data, cluster.id(), own.node());
+    private static RocksDisk disk(DataDirectory directory, ClusterFile cluster, NodeFile own, OriginFile origin)
+            throws IOException {
         return RocksDisk.open(directory, own.sync(), own.reserveBytes(), disk -> {
+            origin.reconcile(directory, disk);
             Membership genesis = cluster.genesis();
             for (GroupEntry group : cluster.groups()) {
                 RecordLog.format(
@@ -249,7 +253,8 @@ public final class RunningNode extends HostedNode {
     }
 
     private static NettyTransport.Config wiring(
-            ClusterFile cluster, NodeFile own, NodeEntry entry, Ed25519Key key, List<HostedGroup> groups) {
+            ClusterFile cluster, NodeFile own, Ed25519Key key, List<HostedGroup> groups, boolean migrated) {
+        NodeEntry entry = cluster.node(own.node());
         TreeMap<Integer, InetSocketAddress> peers = new TreeMap<>();
         TreeMap<Integer, Bytes> members = new TreeMap<>();
         for (NodeEntry other : cluster.nodes()) {
@@ -259,7 +264,7 @@ public final class RunningNode extends HostedNode {
         PinnedTrust trust = new PinnedTrust(members, new TreeSet<>(cluster.clients()), new TreeSet<>(cluster.admins()));
         Security security = cluster.tls() ? Security.tls(key, trust) : Security.insecure(key.publicKey());
         SortedMap<String, String> agreed = cluster.agreed();
-        agreed.put(NettyTransport.ENGINE, ExecutionRules.REVISION);
+        agreed.put(NettyTransport.ENGINE, ExecutionRules.REVISION + (migrated ? OriginFile.REVISION_SUFFIX : ""));
         agreed.put(NettyTransport.MACHINES, StateMachines.versions(groups));
         String listen = own.settings().text("listen", entry.host());
         return new NettyTransport.Config(

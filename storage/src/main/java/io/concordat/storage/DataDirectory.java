@@ -19,12 +19,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's data directory, held by this process: {@code IDENTITY} (whose), {@code LOCK} (by whom), {@code SEAL}
  * (after a clean stop only), {@code log/} (RocksDB), {@code slots/} (a watermark file per group). Not thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
     /** Files of a first start that was interrupted before it promised anything. */
     private static final Set<String> IGNORED = Set.of("LOCK", "IDENTITY.part");
 
@@ -73,7 +77,13 @@ public final class DataDirectory implements AutoCloseable {
             DurableFiles.createDirectories(path.resolve("log"));
             DurableFiles.createDirectories(path.resolve("slots"));
             DurableFiles.sync(path);
-            return new DataDirectory(path, lock, identity);
+            DataDirectory directory = new DataDirectory(path, lock, identity);
+            if (identity.format() != Identity.FORMAT) {
+                // IDENTITY first: the release of format 1 would take a converted watermark for a lost one.
+                directory.markMigrated();
+                FormatOneSlots.migrate(path.resolve("slots"));
+            }
+            return directory;
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -128,7 +138,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The groups are formatted: from here on, an empty log is a lost one. Synced when it returns. */
     public void formatted() throws IOException {
-        identity = new Identity(identity.cluster(), identity.node(), false);
+        identity = new Identity(identity.cluster(), identity.node(), false, identity.format());
         identity.write(path.resolve("IDENTITY"));
     }
 
@@ -139,6 +149,20 @@ public final class DataDirectory implements AutoCloseable {
             return Files.exists(file) && Identity.read(file).equals(identity);
         } catch (StorageException e) {
             return false;
+        }
+    }
+
+    /** Whether its logs began in data format 1. */
+    public boolean migrated() {
+        return identity.format() == Identity.MIGRATED;
+    }
+
+    /** From now on, releases that cannot continue such logs refuse the directory. Synced when it returns. */
+    public void markMigrated() throws IOException {
+        if (!migrated()) {
+            identity = new Identity(identity.cluster(), identity.node(), identity.fresh(), Identity.MIGRATED);
+            identity.write(path.resolve("IDENTITY"));
+            LOG.info("{} continues a log of data format 1. Earlier releases cannot open it any more", path);
         }
     }
 
@@ -266,16 +290,24 @@ public final class DataDirectory implements AutoCloseable {
      * @param cluster 16 bytes
      * @param fresh nothing was ever promised here: the groups have yet to be formatted
      */
-    record Identity(Bytes cluster, int node, boolean fresh) {
+    record Identity(Bytes cluster, int node, boolean fresh, int format) {
         private static final int FORMAT = 2;
+
+        /** As format 2, but logs and snapshots may hold entries of format 1. */
+        private static final int MIGRATED = 3;
+
         private static final Pattern TEXT = Pattern.compile(
                 "concordat-data (\\d{1,9})\ncluster ([0-9a-f]{32})\nnode (\\d{1,10})\nfresh (true|false)\n");
         private static final Pattern HEAD = Pattern.compile("concordat-data (\\d{1,9})\n");
 
+        Identity(Bytes cluster, int node, boolean fresh) {
+            this(cluster, node, fresh, FORMAT);
+        }
+
         void write(Path file) throws IOException {
             DurableFiles.write(
                     file,
-                    "concordat-data " + FORMAT + "\ncluster " + cluster.toHex() + "\nnode " + node + "\nfresh " + fresh
+                    "concordat-data " + format + "\ncluster " + cluster.toHex() + "\nnode " + node + "\nfresh " + fresh
                             + "\n");
         }
 
@@ -285,10 +317,11 @@ public final class DataDirectory implements AutoCloseable {
                 throw new StorageException(ErrorCode.STORAGE_FAILED, file + " is damaged: checksum mismatch");
             }
             Matcher head = HEAD.matcher(text);
-            if (head.lookingAt() && Integer.parseInt(head.group(1)) != FORMAT) {
+            int format = head.lookingAt() ? Integer.parseInt(head.group(1)) : FORMAT;
+            if (format < 1 || format > MIGRATED) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,
-                        file + " has data format " + head.group(1) + ", this build reads " + FORMAT
+                        file + " has data format " + head.group(1) + ", this build reads 1 to " + MIGRATED
                                 + ": continue with the build that wrote it, or make a new cluster");
             }
             Matcher all = TEXT.matcher(text);
@@ -298,7 +331,8 @@ public final class DataDirectory implements AutoCloseable {
             return new Identity(
                     Bytes.fromHex(all.group(2)),
                     Integer.parseUnsignedInt(all.group(3)),
-                    all.group(4).equals("true"));
+                    all.group(4).equals("true"),
+                    format);
         }
     }
 }

@@ -31,7 +31,7 @@ public final class DurableFiles {
     private DurableFiles() {}
 
     /** Replaces {@code file} by {@code lines} and their checksum, atomically; synced when it returns. */
-    static void write(Path file, String lines) throws IOException {
+    public static void write(Path file, String lines) throws IOException {
         byte[] content = (lines + CHECKSUM + checksum(Bytes.utf8(lines)) + "\n").getBytes(StandardCharsets.UTF_8);
         Path partial = file.resolveSibling(file.getFileName() + ".part");
         try (FileChannel channel = FileChannel.open(
@@ -44,7 +44,7 @@ public final class DurableFiles {
     }
 
     /** The lines without their checksum, or null when the file is not what was written. */
-    static @Nullable String read(Path file) throws IOException {
+    public static @Nullable String read(Path file) throws IOException {
         // Latin-1 keeps every byte apart, so that no damage is decoded away.
         String all = Files.readString(file, StandardCharsets.ISO_8859_1);
         int at = all.lastIndexOf(CHECKSUM);

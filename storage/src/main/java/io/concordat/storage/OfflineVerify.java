@@ -198,6 +198,9 @@ public final class OfflineVerify {
         numbers.addAll(expected);
         for (Path file : list("slots")) {
             String name = file.getFileName().toString();
+            if (name.endsWith(FormatOneSlots.PARTIAL)) {
+                continue;
+            }
             if (!name.matches("\\d{1,10}")) {
                 throw new StorageException(ErrorCode.STORAGE_FAILED, "slots/" + name + " is no group's");
             }

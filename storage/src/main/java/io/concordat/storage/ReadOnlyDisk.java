@@ -47,6 +47,9 @@ final class ReadOnlyDisk implements Disk {
     @Override
     public SlotFile slots(int group) throws IOException {
         Path file = directory.resolve("slots").resolve(Integer.toUnsignedString(group));
+        if (FormatOneSlots.isOld(file)) {
+            file = FormatOneSlots.convert(file, logs.resolve("slots-" + file.getFileName()));
+        }
         // Slots that were lost read as never written.
         SlotFile slots = Files.exists(file)
                 ? FileSlots.openReadOnly(file)

@@ -78,6 +78,9 @@ final class Seal {
             if (Arrays.stream(name.split("/")).anyMatch(Volume::isForeign)) {
                 continue; // release 0.1 sealed such files too
             }
+            if (SEALED.stream().noneMatch(own -> name.equals(own) || name.startsWith(own + "/"))) {
+                continue; // data format 1 sealed every file of the directory
+            }
             Path file = found.remove(name);
             if (file == null) {
                 return new Mismatch(name, 0, "the file is missing");

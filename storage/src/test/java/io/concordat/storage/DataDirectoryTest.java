@@ -35,7 +35,7 @@ class DataDirectoryTest {
     @Test
     void aDirectoryOfAnotherFormatIsRefusedWithAWayOut() throws Exception {
         Path file = temporary.resolve("IDENTITY");
-        DurableFiles.write(file, "concordat-data 1\ncluster " + "00".repeat(16) + "\nnode 1\nfresh false\n");
+        DurableFiles.write(file, "concordat-data 99\ncluster " + "00".repeat(16) + "\nnode 1\nfresh false\n");
 
         assertThatThrownBy(() -> Identity.read(file))
                 .isInstanceOfSatisfying(
@@ -137,8 +137,8 @@ class DataDirectoryTest {
         String text = Files.readString(identity);
         Files.writeString(identity, text.replace("concordat-data 2", "concordat-data 3"));
         refused(ErrorCode.STORAGE_FAILED, "checksum", () -> DataDirectory.open(data, CLUSTER, 3));
-        DurableFiles.write(identity, "concordat-data 3\nwhatever\n");
-        refused(ErrorCode.WRONG_VERSION, "data format 3", () -> DataDirectory.open(data, CLUSTER, 3));
+        DurableFiles.write(identity, "concordat-data 99\nwhatever\n");
+        refused(ErrorCode.WRONG_VERSION, "data format 99", () -> DataDirectory.open(data, CLUSTER, 3));
     }
 
     @Test

@@ -115,7 +115,7 @@ public final class LogAudit {
     }
 
     /** The members that the first entry names. The chain proves that it is the first entry of this cluster. */
-    private static @Nullable Membership genesis(Disk disk, int group, Limits limits) throws StorageException {
+    static @Nullable Membership genesis(Disk disk, int group, Limits limits) throws StorageException {
         StoredRecord first = LogContents.get(disk.store(), group, RecordKind.BATCH, 1);
         if (first == null) {
             return null;

@@ -97,11 +97,12 @@ final class LogOpener {
                             + " node never ran: an old copy has replaced it. Nothing was changed. Delete IDENTITY, and"
                             + " the node starts with its log");
         }
-        LogEntry genesis = LogChain.genesis(setup.context(), setup.genesis());
+        LogEntry stored = FormatOneLog.firstEntry(setup.disk(), setup.context());
+        LogEntry genesis = stored != null ? stored : LogChain.genesis(setup.context(), setup.genesis());
         LogTail tail = new LogTail(genesis.term(), genesis.index(), genesis.hash());
         slots.start(OwnIncarnations.NONE, HardState.INITIAL, tail, null, false);
         slots.closed();
-        persist(true, null, new StoredHardState(owner, HardState.INITIAL, 0));
+        persist(stored == null, null, new StoredHardState(owner, HardState.INITIAL, 0));
     }
 
     /** The first one of all if none was written. */

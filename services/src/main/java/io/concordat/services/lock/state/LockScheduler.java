@@ -73,7 +73,7 @@ final class LockScheduler {
     }
 
     /** The owner of a command; null if its sender may not act for that session. */
-    private static @Nullable LockOwner ownerOf(LockOwner named, Command context) {
+    static @Nullable LockOwner ownerOf(LockOwner named, Command context) {
         if (named.session().isEmpty()) {
             return new LockOwner(context.session(), named.label());
         }
@@ -154,7 +154,8 @@ final class LockScheduler {
                 state,
                 new Wait(
                         context.session().compact(),
-                        context.clientKey().compact(),
+                        // Revision 1 does not store the client.
+                        (context.revision() == 1 ? context.session() : context.clientKey()).compact(),
                         command.need().permits(),
                         command.timeToLive(),
                         now,
@@ -184,7 +185,7 @@ final class LockScheduler {
         // One client gets half of the queue entries at most, and half of what others have left.
         int own = table.waitsOf(context.clientKey());
         boolean share = own + waiting < limits.waiters() && own + lock.waiting < limits.waitersPerLock();
-        return share ? null : ErrorCode.QUEUE_SHARE;
+        return share || context.revision() == 1 ? null : ErrorCode.QUEUE_SHARE;
     }
 
     private @Nullable Hold holdOf(Bytes name, LockOwner named, long fence, Command context) {
@@ -258,7 +259,7 @@ final class LockScheduler {
     }
 
     /** Grants the lock in the order of its queue, until an entry does not fit. */
-    private void grantNext(Lock lock, Expiry context) {
+    void grantNext(Lock lock, Expiry context) {
         for (QueueEntry next = lock.first(); next != null && next.permits <= lock.free; next = lock.first()) {
             grant(next, context);
         }

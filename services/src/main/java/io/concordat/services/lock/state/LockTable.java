@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class LockTable {
     private static final int SESSION = 16;
     private static final int ANY = 64 << 10;
+
+    /** Of a hold, without the numbers of its acquisitions. Revision 1 has none of those. */
+    private static final int HOLD_BYTES = 44;
+
     private static final Bytes HOLDS = Bytes.utf8("h");
     private static final Bytes WAITERS = Bytes.utf8("w");
     private static final Bytes COUNTER = Bytes.utf8("c");
@@ -45,6 +49,7 @@ final class LockTable {
 
     private long counter;
     private int holds;
+    private boolean firstRevision;
 
     LockTable(KeyedState state) throws MalformedException {
         records = state;
@@ -143,7 +148,12 @@ final class LockTable {
     void setLease(Hold hold, long timeToLive, long deadline) {
         hold.timeToLive = timeToLive;
         deadline(hold, deadline);
-        ByteWriter value = new ByteWriter(44 + 8 * hold.levels()).u32(hold.lock.of);
+        ByteWriter value = new ByteWriter(HOLD_BYTES + 8 * hold.levels()).u32(hold.lock.of);
+        if (firstRevision) {
+            value.u32(hold.permits).u32(hold.levels()).u64(hold.id).u64(hold.since);
+            records.put(key(hold), value.u64(timeToLive).u64(deadline).toBytes());
+            return;
+        }
         value.u32(hold.permits).u64(hold.id).u64(hold.since);
         value.u64(timeToLive).u64(deadline).u32(hold.levels());
         for (long acquisition : hold.acquisitions) {
@@ -174,21 +184,23 @@ final class LockTable {
     }
 
     private void restoreHold(ByteReader key, ByteReader in) throws MalformedException {
+        boolean unnumbered = in.remaining() == HOLD_BYTES;
         Bytes name = key.sized(ANY);
         OwnerState owner = owner(new LockOwner(key.raw(SESSION), key.raw(key.remaining())));
         Lock lock = sameSize(name, in.u32());
         int permits = in.u32();
+        int unnumberedLevels = unnumbered ? in.u32() : 0;
         long fence = in.u64();
-        if (permits < 1 || permits > lock.free || fence > counter) {
+        if (permits < 1 || permits > lock.free || fence > counter || unnumberedLevels > ANY) {
             throw new MalformedException("a hold of lock " + name + " contradicts the others");
         }
         Hold hold = new Hold(fence, lock, owner, permits, in.u64());
         link(hold);
         hold.timeToLive = in.u64();
         deadline(hold, in.u64());
-        int levels = in.count(8);
+        int levels = unnumbered ? unnumberedLevels : in.count(8);
         for (int level = 0; level < levels; level++) {
-            hold.add(in.u64());
+            hold.add(unnumbered ? 0 : in.u64());
         }
     }
 
@@ -208,7 +220,10 @@ final class LockTable {
                 new ByteWriter(128 + lock.name.length() + owner.id.label().length());
         value.sized(lock.name).u32(lock.of).raw(owner.id.session()).sized(owner.id.label());
         value.u64(entry.id).raw(wait.asker()).u32(wait.permits()).u64(wait.timeToLive());
-        value.u64(wait.since()).u64(deadline).u64(wait.acquisition()).raw(wait.client());
+        value.u64(wait.since()).u64(deadline);
+        if (!firstRevision) {
+            value.u64(wait.acquisition()).raw(wait.client());
+        }
         records.put(key(waiter), value.toBytes());
         return waiter;
     }
@@ -237,7 +252,7 @@ final class LockTable {
         long timeToLive = in.u64();
         long since = in.u64();
         long deadline = in.u64();
-        long acquisition = in.u64();
+        long acquisition = in.remaining() == 0 ? 0 : in.u64();
         // A stored waiter may lack the client; its session then counts as the client.
         Bytes client = in.remaining() == 0 ? asker : in.raw(in.remaining()).compact();
         Waiter waiter = new Waiter(ticket, entry, new Wait(asker, client, permits, timeToLive, since, acquisition));
@@ -310,6 +325,11 @@ final class LockTable {
             throw new MalformedException("lock " + name + " has two sizes");
         }
         return lock;
+    }
+
+    /** Selects the encoding of the records that are written next. Both encodings are read. */
+    void revision(int revision) {
+        firstRevision = revision == 1;
     }
 
     private interface Restoration {

@@ -62,7 +62,10 @@ public final class Locks implements StateMachine {
     public Bytes apply(Command command) {
         LockReply reply;
         try {
-            reply = scheduler().execute(LockMessages.decode(command.bytes(), limits), command);
+            table().revision(command.revision());
+            reply = command.revision() == 1
+                    ? new FirstRevisionCommands(table(), scheduler(), limits).execute(command)
+                    : scheduler().execute(LockMessages.decode(command.bytes(), limits), command);
         } catch (MalformedException e) {
             reply = new LockReply.Refused(command.clusterNanos(), ErrorCode.MALFORMED);
         }
@@ -93,6 +96,7 @@ public final class Locks implements StateMachine {
 
     @Override
     public void expire(Expiry due) {
+        table().revision(due.revision());
         scheduler().expire(due);
     }
 
@@ -103,6 +107,7 @@ public final class Locks implements StateMachine {
 
     @Override
     public void sessionEnded(Bytes session, Expiry at) {
+        table().revision(at.revision());
         scheduler().sessionEnded(session, at);
     }
 
