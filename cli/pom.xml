@@ -74,6 +74,19 @@
       <artifactId>concordat-records</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Resolves Knossos. Jars of this scope are packed into ours as resources, and stay off the class path. -->
+    <dependency>
+      <groupId>org.clojure</groupId>
+      <artifactId>tools.deps</artifactId>
+      <version>0.31.1642</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.clojure</groupId>
+          <artifactId>tools.deps.maven-s3-transporter</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
@@ -137,6 +150,22 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>
         <executions>
+          <execution>
+            <id>knossos-resolver</id>
+            <goals>
+              <goal>copy-dependencies</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <phase>process-resources</phase>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/knossos-resolver</outputDirectory>
+              <outputFile>${project.build.outputDirectory}/META-INF/knossos-resolver/index</outputFile>
+              <prefix>.</prefix>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>:</pathSeparator>
+            </configuration>
+          </execution>
           <execution>
             <id>launcher-class-path</id>
             <goals>

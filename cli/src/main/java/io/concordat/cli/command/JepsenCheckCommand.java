@@ -4,32 +4,37 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.error.ErrorCode;
-import io.concordat.jepsen.check.Checker;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.check.Interpretation;
 import io.concordat.jepsen.check.Knossos;
 import io.concordat.jepsen.check.Knossos.KnossosMissingException;
 import io.concordat.jepsen.check.Knossos.NotExpressibleException;
 import io.concordat.jepsen.check.SearchBudget;
-import io.concordat.jepsen.check.Verdict;
 import io.concordat.jepsen.check.ViolationPage;
 import io.concordat.jepsen.check.Window;
-import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryFile;
-import io.concordat.jepsen.model.Model;
+import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.model.Models;
-import io.concordat.node.Json;
+import io.concordat.jepsen.model.RegisterModels.Register;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -40,13 +45,18 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  concordat jepsen check store/latest/history.edn --model cas-register",
+            "  concordat jepsen check store/latest --model cas-register",
             "  concordat jepsen check *.edn.gz --model counter --time-limit 10s -o json",
             "",
-            "Exit status: 0 all valid, 7 one invalid, 9 one undecided within the limits."
+            "Exit status: 0 all valid, 7 one invalid, else 2 one refused, else 9 one undecided within the limits."
         })
 public final class JepsenCheckCommand extends ResultCommand {
     static final int UNDECIDED = 9;
+    /** Exit statuses, the least important first. A refused file must not hide a violation. */
+    private static final List<Integer> PRECEDENCE = List.of(
+            0, UNDECIDED, ErrorCode.USAGE.exit(), ErrorCode.VERIFICATION_FAILED.exit(), ErrorCode.INTERNAL.exit());
+    /** Notes may take this much longer than the verdict did. */
+    private static final Duration NOTE_TIME = Duration.ofSeconds(5);
 
     /** Which checker judges. */
     enum CheckerChoice {
@@ -61,22 +71,42 @@ public final class JepsenCheckCommand extends ResultCommand {
         ABSENT
     }
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Jepsen EDN, log lines or call lines; may be .gz.")
+    /** Whether values are [key value] pairs. */
+    enum Independent {
+        AUTO,
+        YES,
+        NO
+    }
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "A run's directory, or EDN, JSON, log lines or call lines; may be .gz.")
     private List<Path> files = List.of();
 
     @Option(names = "--model", required = true, paramLabel = "MODEL", description = "What the object is.")
     private String model = "";
 
-    @Option(names = "--initial", paramLabel = "EDN", description = "The state it begins in, when not the usual one.")
+    @Option(
+            names = "--initial",
+            paramLabel = "EDN",
+            description = "The initial state. Registers: nil with [key value] pairs and in log lines, else 0.")
     private @Nullable String initial;
 
     @Option(
             names = "--nil",
             paramLabel = "any|absent",
-            description = "What an answer of nil means in EDN: any value (default), or that nothing is stored.")
-    private Nil nil = Nil.ANY;
+            description = "What a result of nil means: any value, or that nothing is stored (default in log lines"
+                    + " without keys).")
+    private @Nullable Nil nil;
 
-    @Option(names = "--time-limit", paramLabel = "TIME", description = "For each file (default 60s).")
+    @Option(
+            names = "--independent",
+            paramLabel = "auto|yes|no",
+            description = "Whether values are [key value] pairs (default auto).")
+    private Independent independent = Independent.AUTO;
+
+    @Option(names = "--time-limit", paramLabel = "TIME", description = "For each file, reading included (default 60s).")
     private Duration limit = Duration.ofSeconds(60);
 
     @Option(
@@ -85,120 +115,149 @@ public final class JepsenCheckCommand extends ResultCommand {
             description = "Which checker judges (default native); both must agree.")
     private CheckerChoice checker = CheckerChoice.NATIVE;
 
-    @Option(names = "--knossos-classpath", paramLabel = "PATH", description = "Where Knossos and Clojure are.")
-    private @Nullable String knossosClassPath = System.getenv("CONCORDAT_KNOSSOS");
+    @Mixin
+    private KnossosOptions knossos = new KnossosOptions();
 
     @Option(names = "--report", paramLabel = "DIR", description = "Draw each violation as an HTML page in DIR.")
     private @Nullable Path report;
 
+    private final Set<String> pages = new HashSet<>();
+
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws InterruptedException {
         if (!Models.NAMES.contains(model)) {
             throw CommandFailed.usage("there is no model '" + model + "'", String.join(", ", Models.NAMES));
         }
-        int exit = 0;
-        for (Path file : files) {
-            Validity found = check(file);
-            if (found == Validity.INVALID) {
-                exit = ErrorCode.VERIFICATION_FAILED.exit();
-            } else if (found == Validity.UNKNOWN && exit == 0) {
-                exit = UNDECIDED;
-            }
-        }
-        return exit;
-    }
-
-    private Validity check(Path file) throws IOException {
-        long began = System.nanoTime();
+        int worst = 0;
         try {
-            History read = HistoryFile.read(file);
-            History history = nil == Nil.ABSENT ? read.withNilAsAbsent() : read;
-            Model<?> chosen = Models.named(model, history.notation(), initial);
-            Validity byKnossos = checker == CheckerChoice.NATIVE ? null : knossos(chosen, history);
-            Judgement judgement = checker == CheckerChoice.KNOSSOS && byKnossos != null
-                    ? new Judgement(byKnossos, null, List.of("knossos"))
-                    : Checker.standard().judge(chosen, history, SearchBudget.of(limit.toNanos()));
-            print(file, history, judgement, (System.nanoTime() - began) / 1e9);
-            if (checker == CheckerChoice.BOTH && byKnossos != null) {
-                compare(file, judgement.validity(), byKnossos);
+            for (Path file : files) {
+                worst = Math.max(worst, PRECEDENCE.indexOf(checkOrRefuse(file)));
             }
-            if (report != null) {
-                draw(report, file, judgement);
-            }
-            return judgement.validity();
-        } catch (KnossosMissingException e) {
-            throw CommandFailed.usage(String.valueOf(e.getMessage()), Knossos.WANTED);
-        } catch (NotExpressibleException e) {
-            throw CommandFailed.usage(file + ": " + e.getMessage(), "--checker native for such a history");
+        } finally {
+            knossos.close();
+        }
+        return PRECEDENCE.get(worst);
+    }
+
+    private int checkOrRefuse(Path file) throws InterruptedException {
+        long began = System.nanoTime();
+        CheckResult result = new CheckResult(file, model, checker.name().toLowerCase(Locale.ROOT));
+        try {
+            return check(file, result, began);
+        } catch (InterruptedIOException e) {
+            result.reason("time: " + e.getMessage());
+        } catch (OutOfMemoryError e) {
+            // All that was allocated for this file is unreachable now, so the next one can be checked.
+            result.reason("memory: the heap is full; raise it with -Xmx in JAVA_TOOL_OPTIONS");
+        } catch (NotExpressibleException | KnossosMissingException e) {
+            return refuse(file, e.getMessage(), "--checker native for such a history");
         } catch (MalformedHistoryException e) {
-            throw CommandFailed.usage(file + ": " + e.getMessage(), "a history of the model " + model);
+            return refuse(file, e.getMessage(), "a history of the model " + model);
+        } catch (NoSuchFileException e) {
+            return refuse(
+                    file,
+                    Objects.requireNonNullElse(e.getReason(), "there is no such file"),
+                    "a history file or the directory of a run");
+        } catch (IOException e) {
+            return refuse(
+                    file,
+                    e instanceof AccessDeniedException ? "permission denied" : e.getMessage(),
+                    "a complete file that can be read");
         }
+        result.print(output, System.nanoTime() - began);
+        return UNDECIDED;
     }
 
-    private Validity knossos(Model<?> chosen, History history) {
-        if (knossosClassPath == null) {
-            throw new KnossosMissingException("Knossos is not part of Concordat");
-        }
-        try (Knossos knossos = new Knossos(knossosClassPath)) {
-            return knossos.judge(chosen, history, limit.toMillis());
-        }
+    private int refuse(Path file, @Nullable String cause, String expected) {
+        return output.failed(CommandFailed.usage(CheckResult.printable(file + ": " + cause), expected)
+                .with(Map.of("file", file.toString())));
     }
 
-    /** Two checkers that contradict each other: one of them has a bug, and nothing is proved. */
-    private static void compare(Path file, Validity byUs, Validity byKnossos) {
-        Output.say(file + ": knossos says " + byKnossos.name().toLowerCase(Locale.ROOT));
-        if (byUs != byKnossos && byUs != Validity.UNKNOWN && byKnossos != Validity.UNKNOWN) {
-            throw new CommandFailed(
-                    ErrorCode.INTERNAL, file + ": native says " + byUs + ", knossos says " + byKnossos, "one verdict");
-        }
+    private Interpretation read(Path path, CheckResult result) throws IOException {
+        Path file = HistoryFile.locate(path);
+        Recording recording = HistoryFile.load(file, limit);
+        Interpretation read = Interpretation.builder(recording, model)
+                .initial(initial)
+                .independent(independent == Independent.AUTO ? null : independent == Independent.YES)
+                .nilIsAbsent(nil == null ? null : nil == Nil.ABSENT)
+                .build();
+        result.understood(file, recording.format(), read);
+        return read;
     }
 
-    private void draw(Path directory, Path file, Judgement judgement) throws IOException {
+    private int check(Path file, CheckResult result, long began) throws IOException, InterruptedException {
+        Interpretation read = read(file, result);
+        Duration left = limit.minusNanos(System.nanoTime() - began);
+        Judgement byKnossos = null;
+        if (checker != CheckerChoice.NATIVE) {
+            Knossos.requireModel(read.model());
+            byKnossos = knossos.load(output).analyze(read.model(), read.history(), left.toMillis());
+        }
+        SearchBudget budget = SearchBudget.of(left.toNanos());
+        Judgement judgement = checker == CheckerChoice.KNOSSOS && byKnossos != null ? byKnossos : read.judge(budget);
+        result.judged(judgement);
+        long noteNanos = NOTE_TIME.toNanos() + System.nanoTime() - began;
+        read.notes(judgement.validity(), budget.atMost(Long.MAX_VALUE, noteNanos))
+                .forEach(result::note);
+        if (checker == CheckerChoice.BOTH && byKnossos != null) {
+            result.secondOpinion(byKnossos);
+        }
+        boolean knossosSawLess = byKnossos != null
+                && byKnossos.validity() == Validity.VALID
+                && read.history().operations().stream().anyMatch(o -> Register.DIFFERENT.equals(o.result()));
+        if (knossosSawLess) {
+            result.note("Knossos has not checked the cas operations that were answered :different");
+        }
+        result.print(output, System.nanoTime() - began);
+        if (report != null) {
+            draw(report, file, judgement);
+        }
+        return exit(
+                file,
+                judgement.validity(),
+                byKnossos == null || knossosSawLess ? Validity.UNKNOWN : byKnossos.validity());
+    }
+
+    /** When two checkers contradict each other, one of them has a bug, and nothing is proved. */
+    private int exit(Path file, Validity verdict, Validity byKnossos) {
+        if (verdict != byKnossos && verdict != Validity.UNKNOWN && byKnossos != Validity.UNKNOWN) {
+            String message = file + ": native says " + verdict + ", knossos says " + byKnossos;
+            return output.failed(new CommandFailed(ErrorCode.INTERNAL, CheckResult.printable(message), "one verdict"));
+        }
+        return switch (verdict) {
+            case VALID -> 0;
+            case INVALID -> ErrorCode.VERIFICATION_FAILED.exit();
+            case UNKNOWN -> UNDECIDED;
+        };
+    }
+
+    /** A page that cannot be made does not change the verdict. */
+    private void draw(Path directory, Path file, Judgement judgement) {
         if (judgement.validity() != Validity.INVALID || judgement.decisive() == null) {
             return;
         }
-        Optional<? extends Window<?>> window =
-                Window.find(judgement.decisive().problem(), SearchBudget.of(limit.toNanos()));
-        if (window.isEmpty()) {
-            Output.say(file + ": no window was found within the limits");
-            return;
+        try {
+            Optional<? extends Window<?>> window =
+                    Window.find(judgement.decisive().problem(), SearchBudget.of(limit.toNanos()));
+            if (window.isEmpty()) {
+                Output.say(CheckResult.printable(file + ": no window was found within the limits"));
+                return;
+            }
+            Path page = Files.createDirectories(directory).resolve(pageName(file));
+            Files.writeString(page, ViolationPage.of(file + ", " + model, window.get()));
+            Output.say(CheckResult.printable("drawn: " + page));
+        } catch (IOException | OutOfMemoryError | MalformedHistoryException e) {
+            refuse(file, "cannot draw the violation in " + directory + ": " + e, "");
         }
-        Files.createDirectories(directory);
-        Path page = directory.resolve(file.getFileName() + ".html");
-        Files.writeString(page, ViolationPage.of(file.getFileName() + ", " + model, window.get()));
-        Output.say("drawn: " + page);
     }
 
-    private void print(Path file, History history, Judgement judgement, double seconds) {
-        Map<String, Object> line = Json.object("file", file.toString());
-        line.put(
-                "valid", judgement.validity() == Validity.UNKNOWN ? "unknown" : judgement.validity() == Validity.VALID);
-        line.put("operations", history.invocations());
-        line.put("model", model);
-        line.put("checker", checker.name().toLowerCase(Locale.ROOT));
-        line.put("seconds", seconds);
-        line.put("engine", String.join("+", judgement.engines()));
-        String why = why(judgement);
-        if (!why.isEmpty()) {
-            line.put("reason", why);
+    /** The files of different runs have the same name. */
+    private String pageName(Path file) {
+        String first = String.valueOf(file.toAbsolutePath().normalize().getFileName());
+        String name = first;
+        for (int i = 2; !pages.add(name); i++) {
+            name = first + "-" + i;
         }
-        output.result(
-                line,
-                line.get("valid") + "\t" + history.invocations() + " operations\t" + String.format("%.2f", seconds)
-                        + " s\t" + file + (why.isEmpty() ? "" : "\n  " + why));
-    }
-
-    private static String why(Judgement judgement) {
-        if (judgement.decisive() == null) {
-            return "";
-        }
-        Verdict verdict = judgement.decisive().verdict();
-        if (verdict instanceof Verdict.Invalid invalid) {
-            return "cannot be placed: " + invalid.culprit().describe()
-                    + (invalid.reason().isEmpty() ? "" : "; " + invalid.reason());
-        }
-        return verdict instanceof Verdict.Unknown unknown
-                ? unknown.cause() + ", at event " + unknown.position() + " in " + unknown.engine()
-                : "";
+        return name + ".html";
     }
 }

@@ -4,6 +4,7 @@ import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.model.Model;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +44,16 @@ public final class Checker {
         Set<String> names = new LinkedHashSet<>();
         Judgement.Part<S> decisive = null;
         boolean undecided = false;
-        for (Problem<S> problem : Problem.split(model, history)) {
-            Verdict verdict = decide(problem, budget);
+        List<Problem<S>> problems = new ArrayList<>(Problem.split(model, history));
+        int objects = problems.size();
+        for (int i = 0; i < problems.size(); i++) {
+            Problem<S> problem = problems.get(i);
+            Verdict verdict = i < objects ? decideQuickly(problem, budget) : search(problem, budget);
+            if (verdict == null) {
+                // Hard objects come last, so that they cannot use up the time before a plain violation is seen.
+                problems.add(problem);
+                continue;
+            }
             names.add(verdict.engine());
             if (verdict instanceof Verdict.Invalid) {
                 return new Judgement(Validity.INVALID, new Judgement.Part<>(problem, verdict), List.copyOf(names));
@@ -53,11 +62,14 @@ public final class Checker {
                 decisive = new Judgement.Part<>(problem, verdict);
             }
             undecided |= verdict instanceof Verdict.Unknown;
+            if (undecided && i >= objects && budget.spent(0) != null) {
+                break;
+            }
         }
         return new Judgement(undecided ? Validity.UNKNOWN : Validity.VALID, decisive, List.copyOf(names));
     }
 
-    private <S> Verdict decide(Problem<S> problem, SearchBudget budget) {
+    private <S> @Nullable Verdict decideQuickly(Problem<S> problem, SearchBudget budget) {
         for (Decider decider : deciders) {
             Optional<Verdict> verdict = decider.decide(problem, budget);
             if (verdict.isPresent() && holds(problem, verdict.get())) {
@@ -66,9 +78,10 @@ public final class Checker {
         }
         // Most histories are easy, and starting threads costs more than deciding them.
         Verdict quick = frontier.decide(problem, budget.atMost(FIRST_CONFIGURATIONS, FIRST_NANOS));
-        if (!(quick instanceof Verdict.Unknown) && holds(problem, quick)) {
-            return quick;
-        }
+        return !(quick instanceof Verdict.Unknown) && holds(problem, quick) ? quick : null;
+    }
+
+    private <S> Verdict search(Problem<S> problem, SearchBudget budget) {
         Verdict verdict = race(problem, budget);
         return holds(problem, verdict)
                 ? verdict

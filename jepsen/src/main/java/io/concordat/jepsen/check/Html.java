@@ -1,5 +1,6 @@
 package io.concordat.jepsen.check;
 
+import io.concordat.jepsen.history.internal.Printable;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -28,7 +29,17 @@ public final class Html {
     }
 
     private static String escaped(String text) {
-        return text.replace("&", "&amp;")
+        StringBuilder printable = new StringBuilder();
+        text.codePoints().forEach(c -> {
+            if (c == '\n' || c == '\t') {
+                printable.appendCodePoint(c);
+            } else {
+                Printable.append(printable, c);
+            }
+        });
+        return printable
+                .toString()
+                .replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")
                 .replace("\"", "&quot;");

@@ -1,8 +1,8 @@
 package io.concordat.jepsen.check;
 
+import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.history.Edn;
-import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.HistoryWriter;
 import io.concordat.jepsen.history.Operation;
@@ -13,48 +13,32 @@ import io.concordat.jepsen.model.RegisterModels.MultiRegister;
 import io.concordat.jepsen.model.RegisterModels.Register;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Jepsen's own checker, if the user has it. It is called through Clojure by reflection, in a class loader of its own,
+ * Jepsen's own checker. It is called through Clojure by reflection, in a class loader of its own,
  * so that nothing here depends on it. Its linear and WGL searches compete. Not thread-safe.
  */
 public final class Knossos implements AutoCloseable {
     /** What it needs, as a message for users. */
     public static final String WANTED =
-            "a class path with clojure, spec.alpha, core.specs.alpha, math.combinatorics, tools.cli, tools.logging"
-                    + " (Maven Central), knossos, potemkin, riddley, slingshot, interval-metrics, analemma, multiset,"
-                    + " high-scale-lib (Clojars, or their sources), in --knossos-classpath or CONCORDAT_KNOSSOS";
+            "a class path with knossos:knossos:0.3.15 and its dependencies in --knossos-classpath or CONCORDAT_KNOSSOS";
 
-    /** Its own limit would leave the searches running. They need Clojure until they have ended. */
-    private static final String PROGRAM =
-            """
-            (require 'clojure.edn 'knossos.model 'knossos.linear 'knossos.wgl 'knossos.search)
-            (fn [model history millis]
-              (let [start (load-string model)
-                    events (clojure.edn/read-string history)
-                    linear (knossos.linear/start-analysis start events)
-                    wgl (knossos.wgl/start-analysis start events)
-                    race (knossos.search/competition {:linear linear :wgl wgl})]
-                (try
-                  (:valid? (knossos.search/results race millis nil))
-                  (finally
-                    (knossos.search/abort! race :limit)
-                    (doseq [search [linear wgl]] (knossos.search/results search 2000 nil))))))
-            """;
+    private static final String ENGINE = "knossos";
 
     private final URLClassLoader loader;
     private final Object loadString;
@@ -81,16 +65,47 @@ public final class Knossos implements AutoCloseable {
     /** @throws KnossosMissingException when it cannot be loaded from there */
     public Knossos(String classPath) {
         URL[] urls = Arrays.stream(classPath.split(File.pathSeparator))
+                .filter(entry -> !entry.isEmpty())
+                .flatMap(Knossos::expanded)
                 .map(Knossos::url)
                 .toArray(URL[]::new);
         loader = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
         try {
             Method var = loader.loadClass("clojure.java.api.Clojure").getMethod("var", Object.class, Object.class);
             loadString = inLoader(() -> var.invoke(null, "clojure.core", "load-string"));
-        } catch (ReflectiveOperationException e) {
+        } catch (ClassNotFoundException e) {
             throw new KnossosMissingException("there is no Clojure on the class path " + classPath);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            throw new KnossosMissingException("Clojure cannot be loaded: " + innermost(e));
         }
-        program = Objects.requireNonNull(call(loadString, PROGRAM));
+        program = Objects.requireNonNull(call(loadString, bridge()));
+    }
+
+    private static String bridge() {
+        try (InputStream in = Objects.requireNonNull(Knossos.class.getResourceAsStream("bridge.clj"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As for the java command, "lib/*" means all jars in lib. */
+    private static Stream<String> expanded(String entry) {
+        File file = new File(entry).getAbsoluteFile();
+        File directory = file.getParentFile();
+        File[] all = file.getName().equals("*") && directory != null ? directory.listFiles() : null;
+        return all == null
+                ? Stream.of(entry)
+                : Arrays.stream(all)
+                        .map(File::getPath)
+                        .filter(name -> name.endsWith(".jar") || name.endsWith(".JAR"))
+                        .sorted();
+    }
+
+    /** Clojure wraps the exception that names a missing library several times. */
+    private static Throwable innermost(Throwable thrown) {
+        Throwable cause = thrown.getCause();
+        return cause == null ? thrown : innermost(cause);
     }
 
     private static URL url(String entry) {
@@ -108,7 +123,7 @@ public final class Knossos implements AutoCloseable {
             Method invoke = loader.loadClass("clojure.lang.IFn").getMethod("invoke", types);
             return inLoader(() -> invoke.invoke(function, arguments));
         } catch (InvocationTargetException e) {
-            throw new KnossosMissingException("Knossos failed: " + e.getCause());
+            throw new KnossosMissingException("Knossos failed: " + innermost(e));
         } catch (ReflectiveOperationException e) {
             throw new KnossosMissingException("cannot call Knossos: " + e);
         }
@@ -135,31 +150,67 @@ public final class Knossos implements AutoCloseable {
      * one after the other.
      */
     public <S> Validity judge(Model<S> model, History history, long limitMillis) {
-        String start = model(model);
+        return analyze(model, history, limitMillis).validity();
+    }
+
+    /** As {@link #judge}, with the object and the reason when the verdict is invalid or unknown. */
+    public <S> Judgement analyze(Model<S> model, History history, long limitMillis) {
+        requireModel(model);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
-        boolean undecided = false;
+        Judgement.Part<S> undecided = null;
         for (Problem<S> object : Problem.split(model, history)) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            if (left <= 0) {
-                return Validity.UNKNOWN;
+            Verdict verdict = left <= 0 ? new Verdict.Unknown("time", 0, ENGINE) : objection(object, left);
+            if (verdict instanceof Verdict.Invalid) {
+                return new Judgement(Validity.INVALID, new Judgement.Part<>(object, verdict), List.of(ENGINE));
             }
-            Object valid = call(program, start, events(model, History.of(object.operations())), left);
-            if (Boolean.FALSE.equals(valid)) {
-                return Validity.INVALID;
+            if (verdict != null && undecided == null) {
+                undecided = new Judgement.Part<>(object, verdict);
             }
-            undecided |= !Boolean.TRUE.equals(valid);
         }
-        return undecided ? Validity.UNKNOWN : Validity.VALID;
+        return new Judgement(undecided == null ? Validity.VALID : Validity.UNKNOWN, undecided, List.of(ENGINE));
+    }
+
+    /** @throws NotExpressibleException when Knossos has no such model; this needs no class path */
+    public static void requireModel(Model<?> model) {
+        model(model, List.of());
+    }
+
+    /** Null for a valid object. */
+    private @Nullable Verdict objection(Problem<?> object, long millis) {
+        List<Operation> operations = object.operations();
+        if (operations.isEmpty()) {
+            return null;
+        }
+        Model<?> model = object.model();
+        Map<?, ?> answer = (Map<?, ?>) Objects.requireNonNull(
+                call(program, model(model, operations), events(model, History.of(operations)), millis));
+        String reason = String.valueOf(answer.get("reason"));
+        if (!(answer.get("valid") instanceof Boolean valid)) {
+            return new Verdict.Unknown(reason, 0, ENGINE);
+        }
+        if (valid) {
+            return null;
+        }
+        if (model instanceof QueueOrStack
+                && operations.stream().anyMatch(o -> o.argument() == null && o.result() == null)) {
+            return new Verdict.Unknown("Knossos cannot place a dequeue whose result is unknown", 0, ENGINE);
+        }
+        return answer.get("time") instanceof Long index
+                ? new Verdict.Invalid(operations.get(index.intValue()), reason, ENGINE)
+                : new Verdict.Invalid(
+                        operations.get(operations.size() - 1), "or an earlier one: Knossos names none", ENGINE);
     }
 
     /** A vector of maps, as Knossos expects it. */
     static String events(Model<?> model, History history) {
-        boolean queue = model instanceof QueueOrStack;
-        List<Operation> operations = history.operations().stream()
-                // For Knossos every cas succeeds.
-                .filter(o -> !Register.DIFFERENT.equals(o.result()))
-                .map(o -> queue ? renamed(o) : o)
-                .toList();
+        for (Operation o : history.operations()) {
+            if (model instanceof QueueOrStack && QueueOrStack.EMPTY.equals(o.result())) {
+                throw new NotExpressibleException(
+                        "Knossos has no dequeue that finds the queue empty, as " + o.describe() + " does");
+            }
+        }
+        List<Operation> operations = KnossosOperations.of(model, history.operations());
         StringBuilder text = new StringBuilder("[");
         try {
             HistoryWriter.write(History.of(operations), text);
@@ -169,28 +220,10 @@ public final class Knossos implements AutoCloseable {
         return text.append(']').toString();
     }
 
-    /** Knossos expects the element in the result of an enqueue, and has no result for an empty queue. */
-    private static Operation renamed(Operation o) {
-        boolean puts = List.of("add", "enq", "enqueue").contains(o.f());
-        if (QueueOrStack.EMPTY.equals(o.result())) {
-            throw new NotExpressibleException(
-                    "Knossos has no dequeue that finds the queue empty, as " + o.describe() + " does");
-        }
-        return new Operation(
-                o.id(),
-                o.process(),
-                puts ? "enqueue" : "dequeue",
-                o.key(),
-                o.argument(),
-                puts ? o.argument() : o.result(),
-                o.completed(),
-                o.interval());
-    }
-
-    /** An expression for Knossos' model with the same initial state. */
-    static String model(Model<?> model) {
+    /** The function that makes Knossos' model, and its arguments. It is read as data, never evaluated. */
+    static String model(Model<?> model, List<Operation> operations) {
         if (model instanceof Register register) {
-            return model(register.cas() ? "cas-register" : "register", register.initial());
+            return form(register.cas() ? "cas-register" : "register", register.initial());
         }
         if (model instanceof Mutex mutex && !mutex.initial()) {
             return "(knossos.model/mutex)";
@@ -199,18 +232,14 @@ public final class Knossos implements AutoCloseable {
             return "(knossos.model/fifo-queue)";
         }
         if (model instanceof MultiRegister registers) {
-            Map<Object, Object> values = new TreeMap<>(Comparator.comparing(Object::toString));
-            values.put(Keyword.of("x"), registers.otherwise());
-            values.put(Keyword.of("y"), registers.otherwise());
-            values.putAll(registers.initial());
-            return model("multi-register", values);
+            return form("multi-register", KnossosOperations.initialValues(registers, operations));
         }
         throw new NotExpressibleException(
                 "Knossos has no model for this; it has register, cas-register, multi-register, mutex, fifo-queue");
     }
 
-    private static String model(String name, Object initial) {
-        return "(knossos.model/" + name + " '" + Edn.write(initial) + ")";
+    private static String form(String name, Object initial) {
+        return "(knossos.model/" + name + " " + Edn.write(initial) + ")";
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Printable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -112,7 +113,7 @@ public final class ViolationPage {
                     culprit ? "#dc2626" : o.required() ? "#6db6fe" : "#ffaa26",
                     x + 4,
                     y(o) + 4,
-                    label.length() > 40 ? label.substring(0, 39) + "…" : label);
+                    Printable.shortened(label, 40));
         }
         for (int i = 0; i < attempts.size(); i++) {
             line(attempts.get(i), COLOURS.get(i % COLOURS.size()), i * 2 - 5);

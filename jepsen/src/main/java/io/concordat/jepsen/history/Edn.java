@@ -1,5 +1,7 @@
 package io.concordat.jepsen.history;
 
+import io.concordat.jepsen.history.internal.Printable;
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +36,10 @@ public final class Edn {
             sequence(out, "#{", set, '}');
         } else if (value instanceof Collection<?> list) {
             sequence(out, "[", list, ']');
+        } else if (value instanceof BigDecimal exact) {
+            out.append(exact).append('M');
+        } else if (value instanceof Double number && !Double.isFinite(number)) {
+            out.append(number.isNaN() ? "##NaN" : number > 0 ? "##Inf" : "##-Inf");
         } else {
             out.append(value);
         }
@@ -54,15 +60,16 @@ public final class Edn {
 
     private static void string(StringBuilder out, String text) {
         out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
+        for (int i = 0; i < text.length(); ) {
+            int c = text.codePointAt(i);
+            i += Character.charCount(c);
             switch (c) {
                 case '"' -> out.append("\\\"");
                 case '\\' -> out.append("\\\\");
                 case '\n' -> out.append("\\n");
                 case '\t' -> out.append("\\t");
                 case '\r' -> out.append("\\r");
-                default -> out.append(c);
+                default -> Printable.append(out, c);
             }
         }
         out.append('"');

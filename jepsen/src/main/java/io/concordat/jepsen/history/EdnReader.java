@@ -3,49 +3,65 @@ package io.concordat.jepsen.history;
 import io.concordat.jepsen.history.Edn.EdnException;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.Edn.Symbol;
+import io.concordat.jepsen.history.internal.Printable;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads EDN value by value. Integers become {@code Long} (or {@code BigInteger}), vectors and lists {@code List}; maps
- * and sets keep their order; tags are dropped. Holds one buffer, whatever the length of the text.
+ * Reads EDN, and the other forms that Clojure prints, value by value. Integers become {@code Long} (or
+ * {@code BigInteger}), exact decimals {@code BigDecimal}, vectors and lists {@code List}; maps and sets keep their
+ * order; tags and metadata are dropped. Holds one buffer, whatever the length of the text.
  */
 public final class EdnReader {
     private static final int END = -1;
-    private static final int DEEPEST = 200;
-    private static final int LONGEST_TOKEN = 1 << 24;
     private static final int KNOWN_KEYWORDS = 512;
+    private static final int LONGEST_KNOWN_KEYWORD = 256;
 
     private final Reader in;
-    private final char[] buffer = new char[1 << 16];
+    private final char[] buffer;
     private int at;
     private int filled;
-    private int line = 1;
+    private long line;
     private int depth;
+    /** The estimated size of the outermost value that is being read. */
+    private long bytes;
+    /** The first form since {@link #takeFlaw} that has a clear end but no clear meaning. */
+    private @Nullable EdnException flaw;
+
     private char[] token = new char[64];
     private int length;
     /** By a hash of their characters: a history repeats a dozen keywords a million times. */
     private final @Nullable Keyword[] keywords = new Keyword[KNOWN_KEYWORDS];
 
     public EdnReader(Reader in) {
+        this(in, 1 << 13, 1);
+    }
+
+    /** For a part of a file that begins in this line. */
+    EdnReader(String text, long line) {
+        this(new StringReader(text), 64, line);
+    }
+
+    private EdnReader(Reader in, int bufferSize, long line) {
         this.in = in;
+        this.buffer = new char[bufferSize];
+        this.line = line;
     }
 
     /** Parses a text that holds one value. */
     public static @Nullable Object parse(String text) {
-        EdnReader reader = new EdnReader(new StringReader(text));
+        EdnReader reader = new EdnReader(text, 1);
         try {
             Object value = reader.read();
             if (reader.peekPast() != END) {
@@ -70,7 +86,7 @@ public final class EdnReader {
             } else if (c == '#' && second() == '_') {
                 next();
                 next();
-                read();
+                discard();
             } else {
                 return c;
             }
@@ -89,15 +105,87 @@ public final class EdnReader {
 
     /** Reads a value; {@code nil} is null. */
     public @Nullable Object read() throws IOException {
+        Object value = readLeniently();
+        EdnException found = takeFlaw();
+        if (found != null) {
+            throw found;
+        }
+        return value;
+    }
+
+    /**
+     * Clojure prints some things that it cannot read, such as a keyword with a blank in it. This reads past them. A
+     * caller that uses the value must check {@link #takeFlaw}.
+     */
+    @Nullable
+    Object readLeniently() throws IOException {
+        if (depth == 0) {
+            bytes = 0;
+        }
+        if (depth > ReadLimits.DEPTH) {
+            throw expected("at most " + ReadLimits.DEPTH + " levels of nesting");
+        }
+        bytes += ReadLimits.VALUE_BYTES;
+        if (bytes > ReadLimits.EVENT_BYTES) {
+            throw expected("a value that fits into " + ReadLimits.heapAdvice());
+        }
+        depth++;
+        Object value = form();
+        depth--;
+        return value;
+    }
+
+    @Nullable
+    EdnException takeFlaw() {
+        EdnException found = flaw;
+        flaw = null;
+        return found;
+    }
+
+    private Symbol flawed(String expected, String found) {
+        if (flaw == null) {
+            flaw = expected(expected + ", not " + Printable.excerpt(found));
+        }
+        return new Symbol(found);
+    }
+
+    private void discard() throws IOException {
+        EdnException before = flaw;
+        readLeniently();
+        flaw = before;
+    }
+
+    /** Consumes the tags and the metadata in front of a map, and its opening brace. False when no map follows. */
+    boolean enterMap() throws IOException {
+        for (int c = peekPast(); c == '^' || (c == '#' && second() != '{'); c = peekPast()) {
+            next();
+            if (c == '^') {
+                discard();
+            } else {
+                word();
+            }
+        }
+        return next() == '{';
+    }
+
+    long line() {
+        return line;
+    }
+
+    private @Nullable Object form() throws IOException {
         int first = peekPast();
         next();
         return switch (first) {
             case END -> throw expected("a value, not the end");
-            case '[' -> Collections.unmodifiableList(elements(']'));
-            case '(' -> Collections.unmodifiableList(elements(')'));
-            case '{' -> map();
+            case '[' -> Collections.unmodifiableList(elements(']', new ArrayList<>(4)));
+            case '(' -> Collections.unmodifiableList(elements(')', new ArrayList<>(4)));
+            case '{' -> map("");
             case '"' -> string();
             case '#' -> tagged();
+            case '^' -> {
+                discard();
+                yield readLeniently();
+            }
             case ':' -> keyword();
             case '\\' -> character();
             case ']', ')', '}' -> throw expected("a value, not " + (char) first);
@@ -109,48 +197,93 @@ public final class EdnReader {
         return new EdnException("line " + line + ": expected " + what);
     }
 
-    private List<@Nullable Object> elements(char end) throws IOException {
-        if (++depth > DEEPEST) {
-            throw expected("at most " + DEEPEST + " levels");
-        }
-        List<@Nullable Object> found = new ArrayList<>(4);
+    private <C extends Collection<@Nullable Object>> C elements(char end, C found) throws IOException {
         while (peekPast() != end) {
-            found.add(read());
+            found.add(readLeniently());
         }
         next();
-        depth--;
         return found;
     }
 
-    private Map<@Nullable Object, @Nullable Object> map() throws IOException {
-        List<@Nullable Object> flat = elements('}');
-        if (flat.size() % 2 != 0) {
-            throw expected("a value for every key of a map");
-        }
+    /** {@code #:a{:b 1}} has the namespace "a" and means {@code {:a/b 1}}. */
+    private Map<@Nullable Object, @Nullable Object> map(String namespace) throws IOException {
         Map<@Nullable Object, @Nullable Object> found = new LinkedHashMap<>();
-        for (int i = 0; i < flat.size(); i += 2) {
-            found.put(flat.get(i), flat.get(i + 1));
+        while (peekPast() != '}') {
+            Object key = readLeniently();
+            if (!namespace.isEmpty()
+                    && key instanceof Keyword keyword
+                    && !keyword.name().contains("/")) {
+                key = Keyword.of(namespace + "/" + keyword.name());
+                bytes += 2L * namespace.length();
+            }
+            found.put(key, peekPast() == '}' ? flawed("a value for every key of a map", "}") : readLeniently());
         }
+        next();
         return Collections.unmodifiableMap(found);
     }
 
-    /** A set, a symbolic number, or a tag with its value. */
+    /** What follows a {@code #}. */
     private @Nullable Object tagged() throws IOException {
-        int c = peek();
-        if (c == '{') {
-            next();
-            return Collections.unmodifiableSet(new LinkedHashSet<>(elements('}')));
+        return switch (peek()) {
+            case '{' -> {
+                next();
+                yield Collections.unmodifiableSet(elements('}', new LinkedHashSet<>()));
+            }
+            case '"' -> pattern();
+            case '<' -> unreadable();
+            case '\'' -> new Symbol("#" + word());
+            case ':' -> {
+                String namespace = word().substring(1);
+                peekPast();
+                if (next() != '{') {
+                    throw expected("a map after its namespace");
+                }
+                yield map(namespace);
+            }
+            case '#' ->
+                switch (word()) {
+                    case "#Inf" -> Double.POSITIVE_INFINITY;
+                    case "#-Inf" -> Double.NEGATIVE_INFINITY;
+                    case "#NaN" -> Double.NaN;
+                    default -> flawed("##Inf, ##-Inf or ##NaN", "#" + token());
+                };
+            default -> word().isEmpty() ? flawed("a value that is printed in full", "#") : readLeniently();
+        };
+    }
+
+    /** A regular expression keeps its backslashes. */
+    private String pattern() throws IOException {
+        next();
+        length = 0;
+        for (int c = next(); c != '"'; c = next()) {
+            push(c);
+            if (c == '\\') {
+                push(next());
+            }
         }
-        if (c == '#') {
-            next();
-            return switch (word()) {
-                case "Inf" -> Double.POSITIVE_INFINITY;
-                case "-Inf" -> Double.NEGATIVE_INFINITY;
-                default -> Double.NaN;
-            };
-        }
-        word();
-        return read();
+        return token();
+    }
+
+    /** {@code #<Class text>}: how pprint, and Clojure before 1.7, print an object. The text may contain arrows. */
+    private String unreadable() throws IOException {
+        length = 0;
+        int open = 0;
+        int previous = '#';
+        do {
+            int c = next();
+            push(c);
+            if (c == '<' && previous == '#') {
+                open++;
+            } else if (c == '>' && previous != '-' && previous != '=' && endsObject(open)) {
+                open--;
+            }
+            previous = c;
+        } while (open > 0);
+        return "#" + token();
+    }
+
+    private boolean endsObject(int open) throws IOException {
+        return delimits(peek()) || (open > 1 && peek() == '>');
     }
 
     private String string() throws IOException {
@@ -193,7 +326,9 @@ public final class EdnReader {
             case "space" -> " ";
             case "tab" -> "\t";
             case "return" -> "\r";
-            default -> name;
+            case "formfeed" -> "\f";
+            case "backspace" -> "\b";
+            default -> name.matches("u[0-9a-fA-F]{4}") ? Character.toString(Integer.parseInt(name, 1, 5, 16)) : name;
         };
     }
 
@@ -211,6 +346,7 @@ public final class EdnReader {
             case "nil" -> null;
             case "true" -> Boolean.TRUE;
             case "false" -> Boolean.FALSE;
+            case "..." -> flawed("a value that is printed in full", name);
             default -> new Symbol(name);
         };
     }
@@ -226,21 +362,19 @@ public final class EdnReader {
                 return token[0] == '-' ? -value : value;
             }
         }
-        String text = token();
-        try {
-            if (text.matches("[+-]?[0-9]+N?")) {
-                BigInteger big = new BigInteger(text.replace("N", "").replace("+", ""));
-                return big.bitLength() < 64 ? (Object) big.longValue() : big;
-            }
-            return Double.valueOf(text.endsWith("M") ? text.substring(0, text.length() - 1) : text);
-        } catch (NumberFormatException e) {
-            throw expected("a number, not " + text);
+        if (length > ReadLimits.NUMBER_CHARACTERS) {
+            return flawed("a number of at most " + ReadLimits.NUMBER_CHARACTERS + " characters", "one of " + length);
         }
+        Object number = EdnNumbers.parse(token());
+        return number == null ? flawed("a number", token()) : number;
     }
 
     private Keyword keyword() throws IOException {
         length = 0;
         scan();
+        if (length == 0) {
+            flawed("a keyword with a name", ":");
+        }
         int hash = length;
         for (int i = 0; i < length; i++) {
             hash = 31 * hash + token[i];
@@ -248,22 +382,15 @@ public final class EdnReader {
         int slot = (hash ^ (hash >>> 9)) & (KNOWN_KEYWORDS - 1);
         Keyword known = keywords[slot];
         if (known == null || !known.name().contentEquals(CharBuffer.wrap(token, 0, length))) {
-            known = Keyword.of(word(token()));
-            keywords[slot] = known;
+            known = Keyword.of(token());
+            keywords[slot] = length <= LONGEST_KNOWN_KEYWORD ? known : null;
         }
         return known;
     }
 
     private String word() throws IOException {
         length = 0;
-        return word(rest());
-    }
-
-    private String word(String text) {
-        if (text.isEmpty()) {
-            throw expected("a word");
-        }
-        return text;
+        return rest();
     }
 
     private String rest() throws IOException {
@@ -272,6 +399,7 @@ public final class EdnReader {
     }
 
     private String token() {
+        bytes += 2L * length;
         return new String(token, 0, length);
     }
 
@@ -287,10 +415,10 @@ public final class EdnReader {
             throw expected("more, not the end");
         }
         if (length == token.length) {
-            if (length >= LONGEST_TOKEN) {
-                throw expected("at most " + LONGEST_TOKEN + " characters in one value");
+            if (length >= ReadLimits.LINE_CHARACTERS) {
+                throw expected("at most " + ReadLimits.LINE_CHARACTERS + " characters in one value");
             }
-            token = Arrays.copyOf(token, length * 2);
+            token = Arrays.copyOf(token, Math.min(length * 2, ReadLimits.LINE_CHARACTERS));
         }
         token[length++] = (char) c;
     }
@@ -300,7 +428,7 @@ public final class EdnReader {
                 || c == '}';
     }
 
-    private int peek() throws IOException {
+    int peek() throws IOException {
         if (at == filled) {
             at = 0;
             filled = Math.max(0, in.read(buffer, 0, buffer.length));

@@ -27,7 +27,7 @@ public record History(List<Operation> operations, int invocations, int failed, N
 
     /** The format of a history. It decides what a nil result means. */
     public enum Notation {
-        /** Jepsen's maps; a nil result is unknown. */
+        /** Jepsen's maps, in EDN or JSON; a nil result is unknown. */
         EDN,
         /** Jepsen's log lines; a nil result says that there is no value. */
         LOG,

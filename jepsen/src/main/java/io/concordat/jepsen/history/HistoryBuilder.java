@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a history from its events: joins calls with their returns. Not thread-safe. */
@@ -16,13 +17,19 @@ public final class HistoryBuilder {
     public static final Keyword ABSENT = Keyword.of("absent");
 
     private final Notation notation;
+    private final Consumer<Operation> onFailure;
     private final Map<Long, Integer> open = new HashMap<>();
     private final List<@Nullable Operation> operations = new ArrayList<>();
     private int position;
     private int failed;
 
     public HistoryBuilder(Notation notation) {
+        this(notation, operation -> {});
+    }
+
+    HistoryBuilder(Notation notation, Consumer<Operation> onFailure) {
         this.notation = notation;
+        this.onFailure = onFailure;
     }
 
     /** Events in the order of time. */
@@ -52,6 +59,7 @@ public final class HistoryBuilder {
             case FAIL -> {
                 operations.set(at, null);
                 failed++;
+                onFailure.accept(called);
             }
             default -> position++;
         }

@@ -1,6 +1,7 @@
 package io.concordat.jepsen.history;
 
 import io.concordat.jepsen.history.History.MalformedHistoryException;
+import io.concordat.jepsen.history.internal.Printable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -83,11 +84,12 @@ public record Operation(
     }
 
     public MalformedHistoryException malformed(String expected) {
-        return new MalformedHistoryException("operation " + describe() + ": expected " + expected);
+        return new MalformedHistoryException(
+                "operation " + Printable.excerpt(describe()) + ": expected " + Printable.excerpt(expected));
     }
 
     public MalformedHistoryException unknownTo(String model) {
-        return new MalformedHistoryException("a " + model + " has no operation :" + f);
+        return new MalformedHistoryException("a " + model + " has no operation :" + Printable.excerpt(f));
     }
 
     /** As text: {@code 3: cas [1 2] -> ok}. */

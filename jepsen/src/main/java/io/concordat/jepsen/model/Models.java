@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ public final class Models {
                 Object first = absent ? HistoryBuilder.ABSENT : value == null ? (Object) 0L : value;
                 yield new Register(first, name.equals("cas-register"));
             }
-            case "multi-register" -> multi(value);
+            case "multi-register" -> multi(initial != null && value == null ? HistoryBuilder.ABSENT : value);
             case "kv" -> new KeyValue(value == null ? "" : String.valueOf(value));
             case "counter" -> Counter.from(initial == null ? 0 : number(value));
             case "bounded-counter" -> {
@@ -102,7 +103,12 @@ public final class Models {
     private static Model<?> multi(@Nullable Object value) {
         Map<Object, Object> known = new LinkedHashMap<>();
         if (value instanceof Map<?, ?> map) {
-            map.forEach(known::put);
+            map.forEach((key, first) -> {
+                if (key == null) {
+                    throw begins("keys other than nil", value);
+                }
+                known.put(key, first == null ? HistoryBuilder.ABSENT : first);
+            });
         }
         return new MultiRegister(known, value == null || value instanceof Map<?, ?> ? 0L : value);
     }
@@ -119,7 +125,7 @@ public final class Models {
         if (value == null) {
             return Set.of();
         }
-        if (value instanceof Collection<?> all) {
+        if (value instanceof Collection<?> all && all.stream().allMatch(Objects::nonNull)) {
             return new HashSet<>(all);
         }
         throw begins("a set", value);

@@ -6,11 +6,17 @@ import io.concordat.jepsen.history.Operation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Registers: one, several that change together, and strings by key. */
 public final class RegisterModels {
     private RegisterModels() {}
+
+    /** To write nil empties a register. */
+    private static Object stored(@Nullable Object value) {
+        return value == null ? HistoryBuilder.ABSENT : value;
+    }
 
     /**
      * {@code read} v, {@code write} v and, where allowed, {@code cas} [old new]. A read without a result fits any
@@ -26,16 +32,17 @@ public final class RegisterModels {
                     return operation.result() == null || operation.result().equals(state) ? state : null;
                 }
                 case "write" -> {
-                    return operation.present(operation.argument());
+                    // A client that chooses the value itself reports it in the result only.
+                    return stored(operation.argument() == null ? operation.result() : operation.argument());
                 }
                 case "cas" -> {
                     if (cas) {
                         Object old = operation.element(operation.argument(), 0);
-                        boolean fits = state.equals(old == null ? HistoryBuilder.ABSENT : old);
+                        boolean fits = state.equals(stored(old));
                         if (DIFFERENT.equals(operation.result())) {
                             return fits ? null : state;
                         }
-                        return fits ? operation.present(operation.element(operation.argument(), 1)) : null;
+                        return fits ? stored(operation.element(operation.argument(), 1)) : null;
                     }
                 }
                 default -> {}
@@ -68,6 +75,9 @@ public final class RegisterModels {
      * Registers not mentioned by {@code initial} begin with {@code otherwise}.
      */
     public record MultiRegister(Map<Object, Object> initial, Object otherwise) implements Model<Map<Object, Object>> {
+        /** Some workloads name a transaction after what it does. */
+        private static final Set<String> NAMES = Set.of("txn", "read", "write");
+
         public MultiRegister {
             initial = Map.copyOf(initial);
         }
@@ -82,7 +92,7 @@ public final class RegisterModels {
                     if (next == state) {
                         next = new LinkedHashMap<>(state);
                     }
-                    next.put(key, operation.present(value));
+                    next.put(key, stored(value));
                 } else if (operation.completed() && value != null && !value.equals(next.getOrDefault(key, otherwise))) {
                     return null;
                 }
@@ -96,9 +106,10 @@ public final class RegisterModels {
         }
 
         private static List<?> parts(Operation operation) {
-            Object value =
-                    operation.completed() && operation.result() != null ? operation.result() : operation.argument();
-            if (operation.f().equals("txn") && value instanceof List<?> list) {
+            boolean answered =
+                    operation.completed() && !stored(operation.result()).equals(HistoryBuilder.ABSENT);
+            Object value = answered ? operation.result() : operation.argument();
+            if (NAMES.contains(operation.f()) && value instanceof List<?> list) {
                 return list;
             }
             throw operation.unknownTo("multi-register");
@@ -120,9 +131,10 @@ public final class RegisterModels {
         @Override
         public @Nullable String step(String state, Operation operation) {
             return switch (operation.f()) {
-                case "get" -> operation.result() == null || operation.result().equals(state) ? state : null;
-                case "put" -> text(operation);
-                case "append" -> state + text(operation);
+                case "get" ->
+                    operation.result() == null || text(operation.result()).equals(state) ? state : null;
+                case "put" -> text(stored(operation.argument()));
+                case "append" -> state + text(operation.present(operation.argument()));
                 default -> throw operation.unknownTo("kv");
             };
         }
@@ -139,8 +151,8 @@ public final class RegisterModels {
                     : List.of(operation.f(), operation.argument());
         }
 
-        private static String text(Operation operation) {
-            return String.valueOf(operation.present(operation.argument()));
+        private static String text(Object value) {
+            return value.equals(HistoryBuilder.ABSENT) ? "" : value.toString();
         }
     }
 }

@@ -13,6 +13,7 @@ import io.concordat.jepsen.model.Counter;
 import io.concordat.jepsen.model.RegisterModels.Register;
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,7 +52,7 @@ class KnossosTest {
         assertThat(Knossos.events(new Register(0L, true), history(1)))
                 .startsWith("[{:index 0")
                 .contains(":type :ok, :process 1, :f :read, :value 1", ":value [\"a\" nil :k]");
-        assertThat(Knossos.model(new Register(0L, true))).isEqualTo("(knossos.model/cas-register '0)");
+        assertThat(Knossos.model(new Register(0L, true), List.of())).isEqualTo("(knossos.model/cas-register 0)");
     }
 
     @Test
@@ -73,7 +74,7 @@ class KnossosTest {
 
     @Test
     void aMissingModelOrRuntimeIsSaid() {
-        assertThatThrownBy(() -> Knossos.model(Counter.from(0)))
+        assertThatThrownBy(() -> Knossos.requireModel(Counter.from(0)))
                 .isInstanceOf(NotExpressibleException.class)
                 .hasMessageContaining("no model");
         assertThatThrownBy(() -> new Knossos("nowhere.jar"))

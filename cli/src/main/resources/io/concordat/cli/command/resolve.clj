@@ -1,0 +1,27 @@
+;; Run by KnossosInstallation.java. Arguments: GROUP:ARTIFACT:VERSION, the directory for the jars, repositories if any.
+(require '[clojure.java.io :as io]
+         '[clojure.stacktrace :refer [root-cause]]
+         '[clojure.string :as string]
+         '[clojure.tools.deps :as deps]
+         '[clojure.tools.deps.edn :as deps-edn])
+
+(try
+  (let [[coordinate directory & urls] *command-line-args*
+        [group artifact version] (string/split coordinate #":")
+        repositories (if urls
+                       (into {} (map-indexed (fn [i url] [(str "knossos-" (inc i)) {:url url}]) urls))
+                       (:mvn/repos (deps-edn/root-deps)))
+        libraries (deps/resolve-deps {:deps {(symbol group artifact) {:mvn/version version}}
+                                      :mvn/repos repositories}
+                                     nil)]
+    (doseq [[library {:keys [paths]}] libraries
+            jar (map io/file paths)]
+      ;; A damaged download must not be kept.
+      (try (.close (java.util.zip.ZipFile. jar))
+           (catch java.io.IOException _ (throw (ex-info (str jar " is damaged; delete it") {}))))
+      (io/copy jar (io/file directory (str (namespace library) "-" (.getName jar))))))
+  (System/exit 0)
+  (catch Throwable thrown
+    (let [causes (distinct (keep ex-message [thrown (root-cause thrown)]))]
+      (println (string/replace (string/join ": " causes) #"\s+" " ")))
+    (System/exit 1)))

@@ -1,0 +1,73 @@
+package io.concordat.jepsen.history;
+
+import io.concordat.jepsen.history.Edn.EdnException;
+import io.concordat.jepsen.history.Edn.Keyword;
+import io.concordat.jepsen.history.internal.Printable;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads Jepsen's maps: in one vector or list, or one after another. */
+final class EdnEvents {
+    private EdnEvents() {}
+
+    static void read(Reader text, EventCollector events) throws IOException {
+        EdnReader in = new EdnReader(text);
+        int first = in.peekPast();
+        int end = first == '[' ? ']' : first == '(' ? ')' : -1;
+        if (end != -1) {
+            in.next();
+        }
+        while (in.peekPast() != end) {
+            if (in.peekPast() == -1) {
+                throw in.expected((char) end + ", not the end of the file");
+            }
+            event(in, events);
+        }
+        in.next();
+        if (in.peekPast() != -1) {
+            throw in.expected("the end of the file after the end of the history");
+        }
+    }
+
+    /** Errors and the values of the nemesis hold any printed object. Only what is checked must be well-formed. */
+    private static void event(EdnReader in, EventCollector events) throws IOException {
+        long line = in.line();
+        if (!in.enterMap()) {
+            throw in.expected("an operation, which is a map");
+        }
+        Map<String, @Nullable Object> fields = new HashMap<>();
+        EdnException flaw = null;
+        // Forms since the value of the last known field. They need not be pairs: ":error :timed out" has three.
+        int others = 0;
+        boolean valueFollows = false;
+        while (in.peekPast() != '}') {
+            Object form = in.readLeniently();
+            in.takeFlaw();
+            boolean known = form instanceof Keyword key && EventCollector.FIELDS.contains(key.name());
+            if (known && !valueFollows) {
+                fields.put(EventCollector.name(form), in.readLeniently());
+                flaw = flaw == null ? in.takeFlaw() : flaw;
+                others = 0;
+            } else {
+                if (others++ == 0 && !(form instanceof Keyword || form instanceof String)) {
+                    flaw = in.expected("a keyword as a key, not " + Printable.excerpt(Edn.write(form)));
+                }
+                valueFollows = !valueFollows && (form instanceof Keyword || form instanceof String);
+            }
+        }
+        if (valueFollows) {
+            flaw = in.expected("a value for every key of a map");
+        }
+        in.next();
+        if (EventCollector.isOfClient(fields)) {
+            String type = EventCollector.name(fields.get("type"));
+            if (flaw != null && !type.equals("fail") && !type.equals("info")) {
+                throw flaw;
+            }
+            events.accept(fields, line);
+        }
+    }
+}

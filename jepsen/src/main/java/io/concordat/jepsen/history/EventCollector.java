@@ -1,0 +1,137 @@
+package io.concordat.jepsen.history;
+
+import io.concordat.jepsen.history.Edn.Keyword;
+import io.concordat.jepsen.history.History.MalformedHistoryException;
+import io.concordat.jepsen.history.History.Notation;
+import io.concordat.jepsen.history.internal.Printable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the events of a file within a limit of memory, and adds the line to every error. */
+final class EventCollector {
+    /** The fields of an event that have a meaning. */
+    static final Set<String> FIELDS = Set.of("process", "type", "f", "value", "key", "time");
+
+    /** An operation, its copies, and what the checker keeps for it. */
+    private static final int OPERATION_BYTES = 300;
+
+    private final HistoryBuilder builder;
+    private final List<Operation> failed = new ArrayList<>();
+    private final Map<String, String> names = new HashMap<>();
+    private final long limitBytes;
+    private long bytes;
+    private int calls;
+
+    EventCollector(Notation notation, long limitBytes) {
+        this.builder = new HistoryBuilder(notation, failed::add);
+        this.limitBytes = limitBytes;
+    }
+
+    /** False for the nemesis and for other processes that only leave markers. */
+    static boolean isOfClient(Map<String, @Nullable Object> fields) {
+        Object process = fields.get("process");
+        return process instanceof Long
+                || !(name(process).equals("nemesis") || name(fields.get("type")).equals("info"));
+    }
+
+    void accept(Map<String, @Nullable Object> fields, long line) {
+        if (!(fields.get("process") instanceof Long process)) {
+            throw expected("a number or :nemesis as :process", fields.get("process"), line);
+        }
+        if (fields.get("f") == null && !name(fields.get("type")).equals("info")) {
+            throw expected("the name of an operation as :f", null, line);
+        }
+        accept(
+                new HistoryEvent(
+                        type(fields.get("type"), line),
+                        process,
+                        shared(name(fields.get("f"))),
+                        fields.get("value"),
+                        fields.get("key"),
+                        fields.get("time") instanceof Long time ? time : -1),
+                line);
+    }
+
+    void accept(HistoryEvent event, long line) {
+        if (event.type() == HistoryEvent.Type.INVOKE) {
+            calls++;
+            bytes += OPERATION_BYTES + size(event.key()) + size(event.value());
+        } else if (event.type() == HistoryEvent.Type.OK) {
+            bytes += size(event.value());
+        }
+        if (bytes > limitBytes) {
+            throw new MalformedHistoryException("line " + line + ": with " + calls
+                    + " operations the history is too large for " + ReadLimits.heapAdvice());
+        }
+        try {
+            builder.accept(event);
+        } catch (MalformedHistoryException e) {
+            throw new MalformedHistoryException(
+                    "line " + line + ": " + Printable.excerpt(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** One copy of the name for all operations that have it. */
+    String shared(String f) {
+        String known = names.putIfAbsent(f, f);
+        if (known != null) {
+            return known;
+        }
+        bytes += size(f);
+        return f;
+    }
+
+    Recording finish(String format) {
+        if (calls == 0) {
+            throw new MalformedHistoryException("no client has called an operation in it (read as " + format + ")");
+        }
+        return new Recording(builder.finish(), failed, format);
+    }
+
+    static HistoryEvent.Type type(@Nullable Object type, long line) {
+        return switch (name(type).toLowerCase(Locale.ROOT)) {
+            case "invoke" -> HistoryEvent.Type.INVOKE;
+            case "ok" -> HistoryEvent.Type.OK;
+            case "fail" -> HistoryEvent.Type.FAIL;
+            case "info" -> HistoryEvent.Type.INFO;
+            default -> throw expected(":type :invoke, :ok, :fail or :info", type, line);
+        };
+    }
+
+    /** Some converters to JSON keep the colon of a keyword. */
+    static String name(@Nullable Object value) {
+        String text = value instanceof Keyword keyword ? keyword.name() : String.valueOf(value);
+        return text.startsWith(":") ? text.substring(1) : text;
+    }
+
+    private static MalformedHistoryException expected(String what, @Nullable Object found, long line) {
+        return new MalformedHistoryException(
+                "line " + line + ": expected " + what + ", not " + Printable.excerpt(Edn.write(found)));
+    }
+
+    private static long size(@Nullable Object value) {
+        if (value == null) {
+            return 0;
+        }
+        if (value instanceof Long) {
+            return 24;
+        }
+        if (value instanceof Map<?, ?> map) {
+            return size(map.keySet()) + size(map.values());
+        }
+        if (value instanceof Collection<?> elements) {
+            long sum = value instanceof Set<?> ? 160 + 48L * elements.size() : 80 + 6L * elements.size();
+            for (Object element : elements) {
+                sum += size(element);
+            }
+            return sum;
+        }
+        return 48 + 2L * value.toString().length();
+    }
+}

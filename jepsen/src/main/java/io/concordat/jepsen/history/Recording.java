@@ -1,0 +1,31 @@
+package io.concordat.jepsen.history;
+
+import java.util.List;
+
+/** What a file contains, before a model gives its values a meaning. */
+public final class Recording {
+    private final History history;
+    private final List<Operation> failed;
+    private final String format;
+
+    Recording(History history, List<Operation> failed, String format) {
+        this.history = history;
+        this.failed = List.copyOf(failed);
+        this.format = format;
+    }
+
+    /** With the values as they were written; {@code [key value]} pairs are not split. */
+    public History history() {
+        return history;
+    }
+
+    /** The calls that ended with {@code :fail}. They are not in the history. */
+    public List<Operation> failed() {
+        return failed;
+    }
+
+    /** "edn", "json", "log" or "calls". */
+    public String format() {
+        return format;
+    }
+}

@@ -1,0 +1,84 @@
+package io.concordat.jepsen.history;
+
+import io.concordat.jepsen.history.History.MalformedHistoryException;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.GZIPInputStream;
+
+/** Decodes UTF-8 or UTF-16, plain or gzipped. Other bytes are refused: replacing them makes different values equal. */
+final class StrictDecoder extends Reader {
+    private static final int BUFFER = 1 << 14;
+
+    private final InputStream in;
+    private final CharsetDecoder decoder;
+    private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER).flip();
+    private final CharBuffer decoded = CharBuffer.allocate(BUFFER).flip();
+    private long line = 1;
+    private boolean ended;
+
+    StrictDecoder(InputStream raw) throws IOException {
+        InputStream buffered = new BufferedInputStream(raw, BUFFER);
+        in = firstTwoBytes(buffered) == 0x1f8b
+                ? new BufferedInputStream(new GZIPInputStream(buffered, BUFFER))
+                : buffered;
+        decoder = charset(firstTwoBytes(in)).newDecoder();
+    }
+
+    /** Negative for a shorter stream. */
+    private static int firstTwoBytes(InputStream in) throws IOException {
+        in.mark(2);
+        int both = (in.read() << 8) | in.read();
+        in.reset();
+        return both;
+    }
+
+    /** UTF-16 shows in its byte order mark, or in the zero byte of an ASCII character. */
+    private static Charset charset(int start) {
+        if (start == 0xfeff || (start > 0 && start < 0x80)) {
+            return StandardCharsets.UTF_16BE;
+        }
+        return start == 0xfffe || (start > 0 && (start & 0x80ff) == 0)
+                ? StandardCharsets.UTF_16LE
+                : StandardCharsets.UTF_8;
+    }
+
+    @Override
+    public int read(char[] into, int offset, int length) throws IOException {
+        while (!decoded.hasRemaining()) {
+            if (ended) {
+                return -1;
+            }
+            decodeMore();
+        }
+        int count = Math.min(length, decoded.remaining());
+        decoded.get(into, offset, count);
+        return count;
+    }
+
+    private void decodeMore() throws IOException {
+        byte[] more = in.readNBytes(bytes.compact().remaining());
+        ended = more.length == 0;
+        CoderResult result = decoder.decode(bytes.put(more).flip(), decoded.clear(), ended);
+        decoded.flip();
+        for (int i = 0; i < decoded.limit(); i++) {
+            line += decoded.get(i) == '\n' ? 1 : 0;
+        }
+        if (result.isError()) {
+            throw new MalformedHistoryException(
+                    "line " + line + " is not " + decoder.charset() + "; save the history as text in UTF-8");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}
