@@ -30,6 +30,9 @@ public record Batch(
         Bytes encoded) {
     private static final int VERSION = 1;
     private static final int FIXED_LENGTH = 30;
+    /** The objects of a bundle: its fields, slices and digest. */
+    private static final int DECODED_BUNDLE_BYTES = 500;
+
     private static final Bytes DOMAIN = Bytes.utf8("concordat/batch/1\n");
 
     public static Batch of(long index, long proposedNanos, long wallMillis, List<Bundle> bundles) {
@@ -134,6 +137,14 @@ public record Batch(
 
     public int size() {
         return encoded.length();
+    }
+
+    /**
+     * An estimate of the heap that this batch takes. Its bytes count twice: the proposer also holds the frames of the
+     * clients, and collectors round large arrays up to whole regions.
+     */
+    public long heapBytes() {
+        return bundles.isEmpty() ? size() : 2L * size() + (long) DECODED_BUNDLE_BYTES * bundles.size();
     }
 
     /** For traces: contains nothing random. */

@@ -81,6 +81,8 @@ final class Agreement {
                 && execution.executed() >= reproposed
                 && next - 1 - execution.executed() < core.config.open()
                 && core.slots.inWindow(next)
+                && !execution.congested()
+                && !core.reserve.usedUp()
                 && !overtaken();
     }
 
@@ -166,7 +168,7 @@ final class Agreement {
             }
         } else if (accepted.contradicts(statement)) {
             core.evidence(accepted, statement);
-        } else if (slot.body(accepted.digest()) == null) {
+        } else if (!slot.has(accepted.digest())) {
             accept(slot, accepted, message.batch());
         }
     }
@@ -187,6 +189,9 @@ final class Agreement {
             if (measured && !(follows(index) && nanos <= core.time.limit(core.now()))) {
                 return;
             }
+            if (measured && !hasRoomFor(index)) {
+                return;
+            }
             early.remove(index);
             if (measured && nanos < core.time.agreed()) {
                 // It has waited while later times were agreed. Measured from it, no correct proposal would be
@@ -200,6 +205,18 @@ final class Agreement {
                 accept(core.slots.at(index), statement, first.batch());
             }
         }
+    }
+
+    /** A Byzantine primary could fill the whole window with large batches that are never decided. */
+    private boolean hasRoomFor(long index) {
+        if (execution.congested()) {
+            return false;
+        }
+        return index <= execution.executed() + core.config.open()
+                || core.slots.above(execution.executed(), core.config.window()).stream()
+                                .mapToLong(Slot::heapBytes)
+                                .sum()
+                        <= core.limits.entryCacheBytes() / 4;
     }
 
     /** Whether all slots before this one are executed or have a proposal of this view. */
@@ -220,7 +237,7 @@ final class Agreement {
             long index = prepared.index();
             // A slot outside the window is stable, or this replica is too far behind.
             if (core.slots.inWindow(index)
-                    && core.slots.at(index).body(digest) == null
+                    && !core.slots.at(index).has(digest)
                     && !digest.equals(ViewChangeRules.nullBatch(index).digest(core.context))) {
                 all = false;
                 if (core.slots.at(index).seek(digest)) {
@@ -243,7 +260,7 @@ final class Agreement {
         if (batch == null && proposal.digest().equals(empty.digest(core.context))) {
             batch = empty;
         }
-        if (batch != null) {
+        if (batch != null || slot.has(proposal.digest())) {
             accept(slot, proposal, batch);
         } else {
             slot.accept(proposal);
@@ -302,8 +319,8 @@ final class Agreement {
         }
     }
 
-    /** Stores a proposal, and the PREPARE of this replica with it. */
-    private void accept(Slot slot, Statement proposal, Batch batch) {
+    /** Stores a proposal, and the PREPARE of this replica with it. {@code batch}: null if the log holds it. */
+    private void accept(Slot slot, Statement proposal, @Nullable Batch batch) {
         CommitCertificate decided = slot.decided();
         if (decided != null && !decided.digest().equals(proposal.digest())) {
             // The primary of an earlier view, or a Byzantine one. This replica must not stop for either.
@@ -311,9 +328,13 @@ final class Agreement {
                     proposal.view() <= decided.view(), "a later view proposes another batch for a decided slot");
             return;
         }
-        store(slot, proposal, batch);
+        if (batch != null) {
+            store(slot, proposal, batch);
+        }
         slot.accept(proposal);
-        slot.hold(proposal.digest(), batch);
+        if (batch != null) {
+            slot.hold(proposal.digest(), batch);
+        }
         if (slot.index() > execution.executed()) {
             pace.accepted(slot.index());
         }
@@ -349,6 +370,7 @@ final class Agreement {
         }
         core.out.write(RecordOp.Put.body(next.digest(), batch));
         slot.stored(next.digest());
+        core.reserve.stored(batch.size());
     }
 
     void received(int sender, Vote message) {
@@ -380,7 +402,7 @@ final class Agreement {
         Statement proposal = slot.proposalOf(view);
         if (!core.view.votes()
                 || proposal == null
-                || slot.body(proposal.digest()) == null
+                || !slot.has(proposal.digest())
                 || Slot.ofView(slot.ownCommit(), view)) {
             return;
         }
@@ -405,6 +427,9 @@ final class Agreement {
         if (commits != null) {
             CommitCertificate certificate = new CommitCertificate(commits);
             slot.decided(certificate);
+            if (!hasRoomFor(slot.index())) {
+                return;
+            }
             PrePrepare held = early.get(slot.index());
             if (held != null && held.statement().digest().equals(certificate.digest())) {
                 slot.hold(certificate.digest(), held.batch());
@@ -418,7 +443,8 @@ final class Agreement {
     /** Takes a decided slot from another replica. Returns whether it was the next one to execute. */
     boolean received(int sender, Decided message) {
         if (core.drops(sender, Certificates.validate(message.certificate(), core.quorums))
-                || message.index() <= execution.executed()) {
+                || message.index() <= execution.executed()
+                || !hasRoomFor(message.index())) {
             return false;
         }
         if (core.slots.inWindow(message.index())) {
@@ -441,6 +467,8 @@ final class Agreement {
         Batch batch = slot == null ? null : slot.body(message.digest());
         if (batch != null && core.answersTo(sender).take(batch.size(), core.now())) {
             core.out.send(sender, new Body(batch, message.digest()));
+        } else if (batch == null && slot != null && slot.has(message.digest())) {
+            execution.batches.serve(sender, message.index());
         }
     }
 
@@ -448,7 +476,10 @@ final class Agreement {
     void received(Body message) {
         Slot slot = core.slots.find(message.index());
         Hash digest = message.digest();
-        if (slot == null || slot.body(digest) != null || !slot.wanted(digest)) {
+        if (slot == null || slot.has(digest) || !slot.wanted(digest)) {
+            return;
+        }
+        if (slot.decided() != null && slot.index() > execution.executed() && !hasRoomFor(slot.index())) {
             return;
         }
         slot.hold(digest, message.batch());

@@ -138,7 +138,9 @@ final class Catchup {
                 core.out.send(node, beat(node == asked));
             }
         }
-        fetchBodies();
+        if (!execution.congested() && !core.reserve.usedUp()) {
+            fetchBodies();
+        }
     }
 
     /**
@@ -234,7 +236,10 @@ final class Catchup {
 
     /** The replica to ask for decided slots, if none was executed here since the last beat; 0 for none. */
     private int nextSource() {
-        if (execution.executed() != executedAtBeat || core.now() < askAt) {
+        if (execution.executed() != executedAtBeat
+                || core.now() < askAt
+                || execution.congested()
+                || core.reserve.usedUp()) {
             return 0;
         }
         List<Integer> further = new ArrayList<>();
@@ -260,11 +265,14 @@ final class Catchup {
     private void fetchBodies() {
         int left = FETCHES_AT_ONCE;
         for (Slot slot : core.slots.all()) {
+            if (slot.index() > execution.handed() && slot.index() <= execution.durable()) {
+                continue; // the replay will find its batch in the log
+            }
             CommitCertificate decided = slot.index() > execution.executed() ? slot.decided() : null;
             Statement proposal = slot.proposalOf(core.view.number());
             if (decided != null && slot.body(decided.digest()) == null && left-- > 0) {
                 core.out.send(new Fetch(slot.index(), decided.digest()));
-            } else if (proposal != null && slot.body(proposal.digest()) == null && left-- > 0) {
+            } else if (proposal != null && !slot.has(proposal.digest()) && left-- > 0) {
                 core.out.send(new Fetch(slot.index(), proposal.digest()));
             }
             for (Hash missing : slot.missing()) {

@@ -42,6 +42,7 @@ final class PbftCore {
     final CurrentView view;
     final ClusterTime time;
     final SlotWindow slots;
+    final DiskReserve reserve;
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
     private final SortedMap<Integer, Allowance> answers = new TreeMap<>();
@@ -66,6 +67,7 @@ final class PbftCore {
         this.view = new CurrentView(quorums, self, start.hardState().term(), PbftRecords.viewHadBegun(start));
         this.time = new ClusterTime(start.lastProposedNanos(), 0);
         this.slots = new SlotWindow(config.window(), ViewChangeRules.GENESIS);
+        this.reserve = new DiskReserve(quorums.size());
         config.requireFrames(quorums, limits);
         if (start.hardState().vote() == self) {
             view.retire();

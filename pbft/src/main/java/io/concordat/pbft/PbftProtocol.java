@@ -73,6 +73,7 @@ public final class PbftProtocol implements Protocol {
     private final Event.Visitor writable = new WhileWritable();
     private final PbftMessage.Visitor fromPeers = new FromPeers();
     private boolean failed;
+    private boolean refusesAll;
     private long executed;
 
     public PbftProtocol(ProtocolStart start) {
@@ -106,10 +107,19 @@ public final class PbftProtocol implements Protocol {
         } else {
             event.accept(writable);
             finish(low);
+            announceIntake();
         }
         core.out.announce(role(), core.view.number(), leader());
         lateVotes.update();
         core.out.flush(execution.tail(), effects);
+    }
+
+    private void announceIntake() {
+        if (refusesAll != core.reserve.usedUp()) {
+            refusesAll = !refusesAll;
+            requests.clear();
+            core.out.add(refusesAll ? new Effect.Intake(Effect.Proposals.NO_SPACE, 0) : Effect.Intake.OPEN);
+        }
     }
 
     private void snapshotReady(SnapshotMark mark) {
@@ -225,7 +235,7 @@ public final class PbftProtocol implements Protocol {
             if (pace.tooSlow(execution.executed(), changer.requestTimeout()) && !catchup.behind()) {
                 changer.suspectSlow();
             }
-            changer.tick(requests.oldestSince());
+            changer.tick(core.reserve.waitingSince(requests.oldestSince()));
             agreement.proposeForwarded();
             transfer.tick();
             boolean snapshotWanted = snapshotRequests.any();
@@ -244,7 +254,9 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.Received event) {
-            if (event.message() instanceof PbftMessage message && core.quorums.contains(event.sender())) {
+            if (event.message() instanceof PbftMessage message
+                    && core.quorums.contains(event.sender())
+                    && core.reserve.admits(message)) {
                 message.accept(event.sender(), fromPeers);
             }
         }
@@ -267,7 +279,9 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.BundlePending event) {
-            requests.wanted(event.bundle());
+            if (core.reserve.admits(event.bundle())) {
+                requests.wanted(event.bundle());
+            }
         }
 
         @Override
@@ -287,7 +301,8 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.LogRead event) {
-            if (!execution.logRead(event.token(), event.entries())) {
+            if (!execution.batches.logRead(event.token(), event.entries())
+                    && !execution.logRead(event.token(), event.entries())) {
                 catchup.logRead(event.entries());
             }
         }
@@ -353,6 +368,8 @@ public final class PbftProtocol implements Protocol {
             long next = (execution.handed() / every + 1) * every;
             if (!(event.request() instanceof AdminRequest.TakeSnapshot)) {
                 refuse(event);
+            } else if (core.reserve.full()) {
+                core.out.refuse(event, ErrorCode.SNAPSHOT_REFUSED, "free space is below disk.reserve");
             } else if (snapshotRequests.asked(event.requestId(), next)) {
                 core.out.add(new Effect.TakeSnapshotAt(next));
             }
@@ -365,7 +382,10 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.DiskSpace event) {
-            // Only Raft refuses proposals when the disk is short of space.
+            core.reserve.diskSpace(event.full(), core.now());
+            if (event.full()) {
+                requests.clear();
+            }
         }
     }
 

@@ -28,11 +28,16 @@ import org.jspecify.annotations.Nullable;
 final class SlotExecution {
     private static final long NO_VIEW = 0;
 
+    final ExecutedBatches batches;
     private final PbftCore core;
     private final PendingRequests requests;
     private final SortedMap<Long, Hash> chains = new TreeMap<>();
     private final Deque<Written> written = new ArrayDeque<>();
     private final Deque<Ready> ready = new ArrayDeque<>();
+    /** The heap of appended batches that the state machine has not executed, by slot. */
+    private final TreeMap<Long, Long> backlog = new TreeMap<>();
+
+    private long backlogBytes;
     private long done;
     private LogTail tail;
     private long replayTo;
@@ -56,6 +61,7 @@ final class SlotExecution {
     SlotExecution(PbftCore core, ProtocolStart start, PendingRequests requests) {
         this.core = core;
         this.requests = requests;
+        this.batches = new ExecutedBatches(core);
         this.tail = start.tail();
         this.replayTo = tail.index();
         this.durable = tail.index();
@@ -113,8 +119,14 @@ final class SlotExecution {
         Slot slot = core.slots.find(batch.index());
         boolean stored = slot != null && slot.stores(certificate.digest());
         long seq = core.out.writeLater(stored ? RecordOp.Put.naming(entry) : RecordOp.Put.of(entry));
+        if (!stored) {
+            core.reserve.stored(batch.size());
+        }
         tail = new LogTail(NO_VIEW, batch.index(), hash);
         appended += entry.size();
+        batches.logged(batch, certificate.digest());
+        backlog.put(batch.index(), batch.heapBytes());
+        backlogBytes += batch.heapBytes();
         written.addLast(new Written(seq, entry.index()));
         ready.addLast(new Ready(entry, Math.max(restartedBy, slot == null ? 0 : slot.durableAfter(certificate))));
         note(tail.index(), hash);
@@ -145,6 +157,8 @@ final class SlotExecution {
         chains.clear();
         written.clear();
         ready.clear();
+        backlog.clear();
+        backlogBytes = 0;
         replaying = false;
         replayToken += 2;
         replayTo = position.index();
@@ -165,6 +179,7 @@ final class SlotExecution {
             durable = written.removeFirst().index();
         }
         done = ioSeq;
+        batches.trim(durable);
     }
 
     /**
@@ -182,6 +197,14 @@ final class SlotExecution {
 
     void applied(long index) {
         applied = Math.max(applied, index);
+        while (!backlog.isEmpty() && backlog.firstKey() <= applied) {
+            backlogBytes -= backlog.pollFirstEntry().getValue();
+        }
+    }
+
+    /** Whether so much waits for the state machine that this replica takes no further batch. */
+    boolean congested() {
+        return backlogBytes > Math.max(core.limits.pendingBytes(), 4L * core.limits.batchBytes());
     }
 
     /** After a restart, reads the log from the last executed entry on, in pieces. */
@@ -202,6 +225,8 @@ final class SlotExecution {
         }
         replaying = false;
         entries.forEach(e -> note(e.index(), e.hash()));
+        entries.forEach(e -> batches.replayed(e.batch()));
+        batches.trim(durable);
         apply(entries);
         handOver();
         return true;

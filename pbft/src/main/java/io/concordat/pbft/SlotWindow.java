@@ -98,6 +98,9 @@ final class SlotWindow {
         private final Set<Hash> sought = new LinkedHashSet<>();
         private @Nullable Statement proposal;
         private @Nullable Hash stored;
+        /** The digest of the executed batch, once only the log holds it. */
+        private @Nullable Hash released;
+
         private @Nullable PreparedCertificate prepared;
         private @Nullable CommitCertificate decided;
         private @Nullable Statement ownPrepare;
@@ -136,17 +139,34 @@ final class SlotWindow {
         }
 
         List<Hash> missing() {
-            return sought.stream().filter(digest -> !bodies.containsKey(digest)).toList();
+            return sought.stream().filter(digest -> !has(digest)).toList();
         }
 
         void hold(Hash digest, Batch batch) {
-            bodies.put(digest, batch);
+            if (!digest.equals(released)) {
+                bodies.put(digest, batch);
+            }
             prune();
         }
 
         @Nullable
         Batch body(Hash digest) {
             return bodies.get(digest);
+        }
+
+        /** Whether the batch is in memory or can be read from the log. */
+        boolean has(Hash digest) {
+            return bodies.containsKey(digest) || digest.equals(released);
+        }
+
+        /** Drops the batch from memory. It must be the durable log entry of this slot. */
+        void release(Hash digest) {
+            released = digest;
+            bodies.remove(digest);
+        }
+
+        long heapBytes() {
+            return bodies.values().stream().mapToLong(Batch::heapBytes).sum();
         }
 
         /** Whether the body of this slot on disk is the batch of this digest, or will be with the next write. */

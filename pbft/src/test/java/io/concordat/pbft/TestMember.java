@@ -55,6 +55,12 @@ final class TestMember {
     boolean autoFetch = true;
 
     Settings settings = Settings.NONE;
+    Limits limits = Limits.DEFAULTS;
+    /** Its state machine reports no progress. */
+    boolean machineBlocked;
+    /** A restart loads no body that the log holds too. */
+    boolean skipsLoggedBodies;
+
     final TestSnapshots snapshots = new TestSnapshots();
     final List<Effect.InstallSnapshot> installs = new ArrayList<>();
     final List<Effect> others = new ArrayList<>();
@@ -113,7 +119,7 @@ final class TestMember {
                 node,
                 nextSeq,
                 settings,
-                Limits.DEFAULTS,
+                limits,
                 new Dice(),
                 TestSignatures.signer(node),
                 ownMessages()));
@@ -174,7 +180,9 @@ final class TestMember {
         } else if (effect instanceof Effect.Apply apply) {
             apply.entries().forEach(this::apply);
             LogEntry last = apply.entries().get(apply.entries().size() - 1);
-            group.later(() -> step(new Event.Applied(last.index())));
+            if (!machineBlocked) {
+                group.later(() -> step(new Event.Applied(last.index())));
+            }
         } else if (effect instanceof Effect.ReadRoot root) {
             // The state is what was executed: its root is the chain's.
             group.later(() -> {
@@ -332,7 +340,8 @@ final class TestMember {
 
     private List<RecordOp.Put> ownMessages() {
         List<RecordOp.Put> all = new ArrayList<>(ownRecords.values());
-        all.addAll(bodies.tailMap(new PbftFactory().bodiesAfter(all), false).values());
+        long after = skipsLoggedBodies ? tail().index() : new PbftFactory().bodiesAfter(all);
+        all.addAll(bodies.tailMap(after, false).values());
         return all;
     }
 

@@ -9,10 +9,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest entries, bounded in bytes: older ones are read from disk, so that a slow follower costs no heap. Entries
- * that are not yet durable always stay, because they could not be read back.
+ * The newest entries, bounded by the heap they take: older ones are read from disk, so that a slow follower costs no
+ * more. Entries that are not yet durable always stay, because they could not be read back.
  */
 final class EntryCache {
+    private static final int SPARE_ENTRIES = 1_024;
+    private static final int SPARE_PART = 8;
+
     private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
     private final int maxBytes;
     private long last;
@@ -27,20 +30,27 @@ final class EntryCache {
         Invariant.check(entry.index() == last + 1, "entry %d cached after %d", entry.index(), last);
         last++;
         entries.put(last, entry);
-        bytes += entry.size();
+        bytes += entry.batch().heapBytes();
         evict(durable);
     }
 
     /** Drops the oldest durable entries until the bound holds. */
     void evict(long durable) {
         while (bytes > maxBytes && !entries.isEmpty() && entries.firstKey() <= durable) {
-            bytes -= entries.pollFirstEntry().getValue().size();
+            bytes -= entries.pollFirstEntry().getValue().batch().heapBytes();
+        }
+    }
+
+    /** No member needs the durable entries before {@code index}. A few stay, for followers after the next election. */
+    void release(long index) {
+        while ((bytes > maxBytes / SPARE_PART || entries.size() > SPARE_ENTRIES) && entries.firstKey() < index) {
+            bytes -= entries.pollFirstEntry().getValue().batch().heapBytes();
         }
     }
 
     void truncate(long from) {
         SortedMap<Long, LogEntry> removed = entries.tailMap(from);
-        removed.values().forEach(entry -> bytes -= entry.size());
+        removed.values().forEach(entry -> bytes -= entry.batch().heapBytes());
         removed.clear();
         last = Math.min(last, from - 1);
     }

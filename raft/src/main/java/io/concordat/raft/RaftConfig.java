@@ -48,8 +48,8 @@ record RaftConfig(
                 heartbeat,
                 limits.batchBytes(),
                 limits.peerWindowBytes(),
-                limits.entryCacheBytes(),
-                4 * limits.batchBytes(),
+                limits.entryCacheBytes() / 2, // the other half is for what a snapshot retains
+                Math.min(4 * limits.batchBytes(), limits.pendingBytes()),
                 2 * limits.batchBytes() + (64 << 10),
                 limits.pendingReads(),
                 settings.bytes("snapshot.trailing-log", "256MiB"),

@@ -116,6 +116,8 @@ public final class RaftProtocol implements Protocol {
         public void on(Event.Tick event) {
             core.recovery.tick();
             core.role().tick();
+            core.log.cache.release(
+                    Math.min(core.applying.submitted(), core.role().neededAfter()));
         }
 
         @Override
