@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * The commands of one batch that this member has executed, in order. Commands that were refused or have failed changed
- * nothing and are left out.
+ * nothing and are left out. What the machine has {@link Expiry#publishChange published} stands among them. The list is
+ * empty if the state has only {@link Listener#changedWithoutCommand changed without a command}.
  *
  * @param index of the batch in the group's log; the same on every member
  * @param clusterNanos cluster time at which they were executed
@@ -25,9 +26,18 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
         void applied(Changes changes);
 
         /**
+         * In the batch {@code index}, a timer or the end of a session has changed the state and has {@link
+         * Expiry#publishChange published} nothing. Read again what can expire. {@link #applied} follows for this batch.
+         */
+        default void changedWithoutCommand(long index) {}
+
+        /**
          * Changes are missing: those up to {@code index} are no longer kept here, because the listener was too slow,
          * the member has installed a snapshot, or it has restarted from one. Reload your copy of the state with a
          * query. Let the query answer with {@link Query#index()}, and skip the changes up to that index.
+         *
+         * <p>A listener that does not override this method, such as a lambda, cannot learn of a gap. Its subscription
+         * ends there, with an error in the log. To continue regardless, override it with an empty body.
          */
         default void gap(long index) {}
     }

@@ -17,6 +17,13 @@ public interface Expiry {
     void emit(Bytes session, Bytes event);
 
     /**
+     * Adds a {@link Changes.Change} to what the listeners of {@link Node#listen} get of this batch. Use it in {@link
+     * StateMachine#expire} and {@link StateMachine#sessionEnded}, with the command that would have the same effect.
+     * Nothing is executed or stored, and the change is dropped if the call fails.
+     */
+    default void publishChange(Bytes command, Bytes reply) {}
+
+    /**
      * The revision of the engine's rules for this log entry. It is 1 for entries that were written in data format 1,
      * and equal at all replicas.
      */

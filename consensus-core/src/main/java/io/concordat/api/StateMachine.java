@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a command throws an exception, its changes of keyed state and its events are dropped, the caller gets {@code
  * FAILED}, and a new machine is opened on the state. That costs as much as {@link #open}, so answer invalid input with
- * a reply instead. An {@link Error} other than an {@link AssertionError} stops the replica, because other replicas may
- * not have the same error.
+ * a reply instead. An error of the JVM or its class path ({@link VirtualMachineError}, {@link LinkageError}, {@link
+ * java.util.ServiceConfigurationError}, {@link java.io.IOError}) stops the replica, because other replicas may not have
+ * the same error.
  *
  * <p>Keep the state in the {@link KeyedState} given to {@link #open}. Snapshots, state hashes and restarts then cost
  * only what has changed. A machine with its own data structure overrides {@link #freeze} and {@link #restore} instead,
@@ -30,6 +31,10 @@ public interface StateMachine {
      * Called first, with the machine's keyed state, which is empty or restored. If the machine was passed as one object
      * and not as a supplier, this is called again after a snapshot has replaced the state and after a failed command.
      * Discard then everything that was derived from the earlier state.
+     *
+     * <p>It may store first values. Writes are kept where all replicas open a machine at the same point: in a new
+     * group, after a failed call, and at the first start of a new {@link #version}. On any other restored state they
+     * are dropped. To store values only once, store a marker with them that no command removes.
      */
     default void open(KeyedState state) {}
 
@@ -64,7 +69,7 @@ public interface StateMachine {
         return false;
     }
 
-    /** Answers a query without changing the state. */
+    /** Answers a query without changing the state. After an exception or null, the caller gets {@code INTERNAL}. */
     Bytes query(Query query);
 
     /**
@@ -74,7 +79,10 @@ public interface StateMachine {
      */
     default void expire(Expiry due) {}
 
-    /** The cluster time in nanoseconds of the next {@link #expire}; {@link Long#MAX_VALUE} for never. */
+    /**
+     * The cluster time in nanoseconds of the next {@link #expire}; {@link Long#MAX_VALUE} for never. It must change
+     * nothing. A command that leaves it throwing fails and is undone. If it throws for another reason, no timer runs.
+     */
     default long nextDeadline() {
         return Long.MAX_VALUE;
     }
@@ -83,18 +91,29 @@ public interface StateMachine {
      * Whether {@link #apply} or {@link #query} of {@code request} always returns within microseconds. Some of these
      * requests run on the replica's main thread, which cannot send or receive meanwhile. A slow one could cost the
      * leader its leadership. {@link #expire} and {@link #sessionEnded} never run there. The answer may differ between
-     * replicas.
+     * replicas. A program's machine is asked only if its node hosts no other group, because groups share threads.
      */
     default boolean isFast(Bytes request) {
+        return brief(request);
+    }
+
+    /**
+     * The earlier name of {@link #isFast}.
+     *
+     * @deprecated override {@link #isFast}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // machines override it
+    default boolean brief(Bytes request) {
         return false;
     }
 
-    /** A session was closed or has expired: release what it holds. After an exception it stays open. */
+    /** A session was closed or has expired: release what it holds. An exception undoes only this call. */
     default void sessionEnded(Bytes session, Expiry at) {}
 
     /**
      * Metrics by name, such as how many locks are held. Nodes export them. Called about once a
-     * second; must be cheap and change nothing. They may differ between replicas.
+     * second; must be cheap and change nothing. They may differ between replicas. At most 1,000 are exported.
      */
     default SortedMap<String, Long> metrics() {
         return Collections.emptySortedMap();

@@ -1,11 +1,14 @@
 package io.concordat.engine;
 
 import io.concordat.api.Changes;
+import io.concordat.engine.internal.execution.Thrown;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,117 +19,194 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeFeed {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
-    /** Of a change, beside its command and its reply. */
-    private static final int OVERHEAD_BYTES = 100;
+    /** Short, so that no thread outlives a closed node. */
+    private static final long IDLE_MILLIS = 100;
 
     /** Runs listeners of programs. They may block: each gets a thread while it has something to do. */
-    public static final Executor LISTENERS = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "concordat-changes");
-        thread.setDaemon(true);
-        return thread;
-    });
+    public static final Executor LISTENERS = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_MILLIS, TimeUnit.MILLISECONDS, new SynchronousQueue<>(), task -> {
+                Thread thread = new Thread(task, "concordat-changes");
+                thread.setDaemon(true);
+                return thread;
+            });
 
-    private final long mostBytes;
-    private final TreeMap<Long, Changes> kept = new TreeMap<>();
+    /** Also the lock of all feeds that share it. */
+    private final Memory memory;
+
+    private final KeptChanges kept = new KeptChanges();
     private final List<Subscription> subscriptions = new ArrayList<>();
-    private long bytes;
-    /** Changes up to this index are not kept. */
-    private long dropped;
 
-    /** A feed that keeps about {@code mostBytes} of commands and replies. */
+    /** A feed whose changes take about {@code mostBytes} of the heap. */
     public ChangeFeed(long mostBytes) {
-        this.mostBytes = mostBytes;
+        this(new Memory(mostBytes));
+    }
+
+    private ChangeFeed(Memory memory) {
+        this.memory = memory;
+        synchronized (memory) {
+            memory.feeds.add(this);
+        }
+    }
+
+    /** A feed for another group, within the same bound. The feed that holds the most drops changes first. */
+    public ChangeFeed sibling() {
+        return new ChangeFeed(memory);
     }
 
     /** The state continues from {@code index}, after a start or from a snapshot. */
-    public synchronized void restarted(long index) {
-        kept.clear();
-        bytes = 0;
-        dropped = index;
-        subscriptions.forEach(Subscription::wake);
+    public void restarted(long index) {
+        synchronized (memory) {
+            memory.free += kept.bytes();
+            kept.restart(index);
+            subscriptions.forEach(Subscription::wake);
+        }
     }
 
-    public synchronized void applied(Changes changes) {
-        kept.put(changes.index(), changes);
-        bytes += size(changes);
-        while (bytes > mostBytes && kept.size() > 1) {
-            Changes oldest = kept.pollFirstEntry().getValue();
-            bytes -= size(oldest);
-            dropped = oldest.index();
-        }
-        subscriptions.forEach(Subscription::wake);
+    public void applied(Changes changes) {
+        applied(changes, false);
     }
 
-    private static long size(Changes changes) {
-        long size = 0;
-        for (Changes.Change change : changes.changes()) {
-            size += OVERHEAD_BYTES + change.command().length() + change.reply().length();
+    /** {@code withoutCommand}: see {@link Changes.Listener#changedWithoutCommand}. */
+    public void applied(Changes changes, boolean withoutCommand) {
+        synchronized (memory) {
+            memory.free -= kept.add(changes, withoutCommand);
+            while (memory.free < 0) {
+                ChangeFeed largest = largestThatMayDrop();
+                if (largest == null) {
+                    break;
+                }
+                memory.free += largest.kept.dropOldest();
+            }
+            subscriptions.forEach(Subscription::wake);
         }
-        return size;
+    }
+
+    /** The newest batch of a group stays until its listeners have it: a large batch alone must not cause a gap. */
+    private @Nullable ChangeFeed largestThatMayDrop() {
+        ChangeFeed largest = null;
+        for (ChangeFeed feed : memory.feeds) {
+            if (feed.kept.bytes() > (largest == null ? 0 : largest.kept.bytes())
+                    && (feed.kept.size() > 1
+                            || (feed != this && feed.subscriptions.stream().noneMatch(Subscription::behind)))) {
+                largest = feed;
+            }
+        }
+        return largest;
     }
 
     /** Delivers all changes after {@code index}, the stored ones first, until the returned handle is closed. */
-    public synchronized AutoCloseable listen(long index, Changes.Listener listener) {
-        Subscription subscription = new Subscription(index, listener);
-        subscriptions.add(subscription);
-        subscription.wake();
+    public AutoCloseable listen(long index, Changes.Listener listener) {
+        Subscription subscription = new Subscription(Math.max(0, index), Objects.requireNonNull(listener, "listener"));
+        synchronized (memory) {
+            subscriptions.add(subscription);
+            subscription.wake();
+        }
         return subscription;
+    }
+
+    private static boolean overridesGap(Changes.Listener listener) {
+        try {
+            return listener.getClass().getMethod("gap", long.class).getDeclaringClass() != Changes.Listener.class;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("every listener has this method", e);
+        }
+    }
+
+    private static final class Memory {
+        private final List<ChangeFeed> feeds = new ArrayList<>();
+        private long free;
+
+        Memory(long free) {
+            this.free = free;
+        }
     }
 
     private final class Subscription implements AutoCloseable {
         private final Changes.Listener listener;
+        private final boolean takesGaps;
         private long delivered;
+        private long failures;
         private boolean running;
         private boolean closed;
 
         Subscription(long after, Changes.Listener listener) {
             this.delivered = after;
             this.listener = listener;
+            this.takesGaps = overridesGap(listener);
         }
 
-        /** Called with the feed's lock. */
+        /** Called with the lock. */
         void wake() {
-            if (!running && !closed && (delivered < dropped || behind())) {
+            if (!running && behind()) {
                 running = true;
                 LISTENERS.execute(this::deliver);
             }
         }
 
         private boolean behind() {
-            return !kept.isEmpty() && kept.lastKey() > delivered;
+            return !closed && delivered < kept.newest();
         }
 
         private void deliver() {
-            while (true) {
-                @Nullable Changes next = null;
-                long gap = 0;
-                synchronized (ChangeFeed.this) {
-                    if (!closed && delivered < dropped) {
-                        gap = dropped;
-                        delivered = dropped;
-                    } else if (!closed && behind()) {
-                        next = kept.higherEntry(delivered).getValue();
-                        delivered = next.index();
-                    } else {
-                        running = false;
-                        return;
-                    }
+            for (Runnable step = next(); step != null; step = next()) {
+                step.run();
+            }
+        }
+
+        private @Nullable Runnable next() {
+            synchronized (memory) {
+                if (!behind()) {
+                    running = false;
+                    return null;
                 }
-                try {
-                    if (next == null) {
-                        listener.gap(gap);
-                    } else {
-                        listener.applied(next);
+                if (delivered < kept.dropped()) {
+                    delivered = kept.dropped();
+                    return this::gap;
+                }
+                Changes changes = kept.after(delivered);
+                delivered = changes.index();
+                boolean withoutCommand = kept.changedWithoutCommand(delivered);
+                return () -> {
+                    if (withoutCommand) {
+                        call(() -> listener.changedWithoutCommand(changes.index()));
                     }
-                } catch (RuntimeException e) {
-                    LOG.warn("A listener for changes has failed at index {}. The next changes follow.", delivered, e);
+                    call(() -> listener.applied(changes));
+                };
+            }
+        }
+
+        private void gap() {
+            if (takesGaps) {
+                call(() -> listener.gap(delivered));
+                return;
+            }
+            close();
+            LOG.error(
+                    "The changes up to index {} are no longer kept, and the listener {} does not override gap(). It"
+                            + " gets no more changes. Override Changes.Listener.gap to reload its data and continue.",
+                    delivered,
+                    listener.getClass().getName());
+        }
+
+        private void call(Runnable method) {
+            try {
+                method.run();
+            } catch (Throwable e) {
+                if (Long.bitCount(++failures) == 1) {
+                    LOG.warn(
+                            "A listener for changes has failed at index {} ({} times in all). The next changes follow.",
+                            delivered,
+                            failures,
+                            Thrown.printable(e));
                 }
             }
+            // A flag that one call leaves would fail the next one.
+            Thread.interrupted();
         }
 
         @Override
         public void close() {
-            synchronized (ChangeFeed.this) {
+            synchronized (memory) {
                 closed = true;
                 subscriptions.remove(this);
             }

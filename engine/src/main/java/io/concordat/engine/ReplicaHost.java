@@ -7,6 +7,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.Watermark.OwnIncarnations;
@@ -106,6 +107,8 @@ public final class ReplicaHost implements AutoCloseable {
         for (HostSetup.HostedGroup group : setup.groups()) {
             try {
                 opened.add(OpenedGroup.open(setup, group, context(setup, group), incarnation));
+            } catch (MachineFailure e) {
+                throw e.refusal();
             } catch (StorageException e) {
                 throw new StartRefused(e.code(), "group " + group.name() + ": " + e.getMessage(), e);
             }
@@ -113,6 +116,8 @@ public final class ReplicaHost implements AutoCloseable {
         ReplicaHost host;
         try {
             host = new ReplicaHost(setup, opened, incarnation);
+        } catch (MachineFailure e) {
+            throw e.refusal();
         } catch (IllegalArgumentException e) {
             throw new StartRefused(ErrorCode.USAGE, String.valueOf(e.getMessage()), e);
         }

@@ -7,6 +7,7 @@ import io.concordat.api.Node;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -34,6 +35,8 @@ abstract class HostedNode implements Node {
     static StartRefused refused(Exception e) {
         if (e instanceof StartRefused known) {
             return known;
+        } else if (e instanceof MachineFailure machine) {
+            return machine.refusal();
         } else if (e instanceof RuntimeException defect && !(e instanceof UncheckedIOException)) {
             throw defect;
         }

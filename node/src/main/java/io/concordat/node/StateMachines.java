@@ -4,6 +4,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -28,6 +29,7 @@ final class StateMachines {
     static List<HostedGroup> groups(
             ClusterFile cluster, SortedMap<String, Supplier<StateMachine>> machines, Settings settings) {
         List<HostedGroup> hosted = new ArrayList<>();
+        ChangeFeed feeds = changes(settings);
         for (GroupEntry group : cluster.groups()) {
             Supplier<StateMachine> machine = machines.get(group.name());
             if (!group.services().isEmpty()) {
@@ -46,7 +48,7 @@ final class StateMachines {
                         "a program that calls Concordat.node(directory).host(\"" + group.name() + "\", …)");
             }
             // Commands of services mean nothing to a program, so no program follows them.
-            ChangeFeed changes = group.services().isEmpty() ? changes(settings) : null;
+            ChangeFeed changes = group.services().isEmpty() ? feeds.sibling() : null;
             hosted.add(new HostedGroup(group.id(), group.name(), machine, changes));
         }
         List<String> names = hosted.stream().map(HostedGroup::name).toList();
@@ -60,7 +62,7 @@ final class StateMachines {
         return hosted;
     }
 
-    /** {@code settings}: those of one node. */
+    /** {@code settings}: those of one node, whose groups get siblings of this feed. */
     static ChangeFeed changes(Settings settings) {
         return new ChangeFeed(ConfigKeys.bytes(settings, "changes.kept-bytes"));
     }
@@ -68,7 +70,7 @@ final class StateMachines {
     /** Nodes compare it in the handshake: with other versions a command may have another result. */
     static String versions(List<HostedGroup> groups) {
         String versions = groups.stream()
-                .map(group -> group.name() + " " + group.machines().get().version())
+                .map(group -> group.name() + " " + MachineSource.version(group.name(), group.machines()))
                 .collect(Collectors.joining(", "));
         return ClusterFile.shown(versions, 64);
     }

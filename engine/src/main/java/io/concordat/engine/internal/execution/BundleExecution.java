@@ -8,7 +8,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.execution.UserMachine.CommandRefused;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
 import java.util.List;

@@ -9,6 +9,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +40,31 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
         }
         MessageDigest sha = Hash.newDigest();
         CountingStream count = new CountingStream();
-        try (OutputStream out = new DigestOutputStream(count, sha)) {
+        write(structure, new DigestOutputStream(count, sha));
+        Hash digest = new Hash(Bytes.wrap(sha.digest()));
+        return new Content(root(view.root(), digest), view.bytes() + count.bytes);
+    }
+
+    /** A checksum of the machine's own structure. It takes a full pass, but is much cheaper than a hash. */
+    public long ownChecksum() {
+        CRC32C crc = new CRC32C();
+        if (own != null) {
+            write(own, new CheckedOutputStream(new CountingStream(), crc));
+        }
+        return crc.getValue();
+    }
+
+    private static void write(Frozen structure, OutputStream out) {
+        try (out) {
             structure.writeTo(out);
         } catch (IOException e) {
             throw new UncheckedIOException("the state machine's frozen view cannot be written", e);
         }
-        Hash digest = new Hash(Bytes.wrap(sha.digest()));
-        return new Content(root(view.root(), digest), view.bytes() + count.bytes);
+    }
+
+    /** The same state, whose own structure is written through {@code calls}. */
+    public FrozenGroup guardedBy(MachineCalls calls) {
+        return own == null ? this : new FrozenGroup(index, effectiveNanos, view, new GuardedView(own, calls, index));
     }
 
     /** The state hash alone. */

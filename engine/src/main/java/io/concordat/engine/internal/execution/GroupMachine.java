@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.api.Changes;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
@@ -21,15 +20,16 @@ import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
-import io.concordat.engine.internal.execution.UserMachine.CurrentCommand;
+import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
-import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -51,15 +51,20 @@ public final class GroupMachine {
     /** Results of a batch are handed over early beyond this size: small requests can have large results. */
     private static final int HELD_BYTES = 1 << 20;
 
+    private final GroupContext context;
     private final MerkleState state;
-    private final Sessions sessions;
+    private final StateQuota.Bounds bounds;
     private final UserMachine user;
     private final CurrentCommand execution;
-    private final BundleExecution bundles;
+    private final ChangeRecorder changes = new ChangeRecorder();
+    private final boolean changedByOpen;
+    private Sessions sessions;
+    private BundleExecution bundles;
     private GroupFacts facts;
     private @Nullable Membership membership;
-    private @Nullable ChangeFeed changes;
     private boolean broken;
+    /** The machine's last answer, so that it is not called between batches. Due until it is asked. */
+    private long userDeadline;
 
     /**
      * Continues from {@code state}, whose root the caller has checked.
@@ -69,30 +74,46 @@ public final class GroupMachine {
     public GroupMachine(
             GroupContext context, Limits limits, Settings settings, Supplier<StateMachine> machines, MerkleState state)
             throws MalformedException {
+        this(context, limits, settings, new MachineSource(machines), state);
+    }
+
+    /** As above. Throws {@link MachineFailure} if the machine does not open. */
+    public GroupMachine(
+            GroupContext context, Limits limits, Settings settings, MachineSource machines, MerkleState state)
+            throws MalformedException {
+        this.context = context;
         this.state = state;
-        StateQuota quota = new StateQuota(state, StateQuota.Bounds.of(settings));
+        this.bounds = StateQuota.Bounds.of(settings);
+        StateQuota quota = new StateQuota(state, bounds);
         this.sessions = new Sessions(state, limits, quota);
         this.facts = GroupFacts.read(state);
         Bytes configuration = state.get(GroupFacts.CONFIGURATION_KEY);
         this.membership = configuration == null ? null : Membership.decode(configuration);
-        this.execution = new CurrentCommand(sessions);
-        this.user = new UserMachine(machines, state, execution, quota);
+        this.execution = new CurrentCommand(sessions, machines.calls());
+        execution.batch(facts.index(), facts.effectiveNanos());
+        int before = state.fingerprint();
+        this.user = new UserMachine(machines, state, execution, quota, changes);
+        this.changedByOpen = state.fingerprint() != before;
         this.bundles = new BundleExecution(context, sessions, user);
         state.writable(false);
     }
 
     /** Reports the index of this state to {@code feed}, if there is one, and everything executed from now on. */
     public void publishChangesTo(@Nullable ChangeFeed feed) {
-        changes = feed;
         if (feed != null) {
             feed.restarted(facts.index());
-            user.collectChanges();
+            changes.publishTo(feed);
         }
     }
 
     /** A group before its first batch. */
     public static GroupMachine empty(
             GroupContext context, Limits limits, Settings settings, Supplier<StateMachine> machines) {
+        return empty(context, limits, settings, new MachineSource(machines));
+    }
+
+    /** As above. Throws {@link MachineFailure} if the machine does not open. */
+    public static GroupMachine empty(GroupContext context, Limits limits, Settings settings, MachineSource machines) {
         try {
             return new GroupMachine(context, limits, settings, machines, new MerkleState());
         } catch (MalformedException e) {
@@ -101,8 +122,8 @@ public final class GroupMachine {
     }
 
     /** Continues from what {@link StateMachine.Frozen#writeTo} wrote, for a machine with a structure of its own. */
-    public void restoreOwn(InputStream own) throws IOException {
-        user.get().restore(own);
+    public void restoreOwn(InputStream own) {
+        user.restore(own);
     }
 
     /** Copies the entries that {@link #contradiction} compares, as far as {@code part} of a state holds them. */
@@ -156,38 +177,90 @@ public final class GroupMachine {
         broken = true;
         state.writable(true);
         long now = Math.max(facts.effectiveNanos(), batch.proposedNanos());
-        sessions.firstRevision(FirstRevision.appliesTo(batch, facts.firstRevision()));
         execution.batch(batch.index(), now);
-        expire(now);
-        Membership next = batch.membership();
-        if (next != null) {
-            membership = next;
-            state.put(GroupFacts.CONFIGURATION_KEY, next.encode());
-        }
         HeldResults results = new HeldResults(batch.bundles().size(), early);
-        for (Bundle bundle : batch.bundles()) {
-            if (bundle.kind() != Bundle.Kind.QUERY) {
-                results.add(bundles.run(bundle, batch.index(), now));
-            }
+        FrozenState before = state.freeze();
+        if (!execute(batch, now, results, false)) {
+            revertTo(before);
+            results.drop();
+            execute(batch, now, results, true);
         }
-        for (Session full = sessions.overflown(); full != null; full = sessions.overflown()) {
-            bundles.end(full);
-        }
+        execution.drop();
         List<SessionEvents> events = sessions.flush();
         facts = facts.after(batch.index(), now, entry.hash(), sessions.firstRevision());
         state.put(GroupFacts.KEY, facts.encode());
         state.writable(false);
         broken = false;
-        ChangeFeed feed = changes;
-        if (feed != null) {
-            user.takeChanges(list -> feed.applied(new Changes(batch.index(), now, list)));
-        }
+        changes.publish(batch.index(), now);
         for (Bundle bundle : batch.bundles()) {
             if (bundle.kind() == Bundle.Kind.QUERY && awaited.test(bundle)) {
                 results.add(answer(bundle));
+                if (results.full()) {
+                    results.handOver();
+                }
             }
         }
         return new Applied(batch.index(), now, results.held, events);
+    }
+
+    /**
+     * Runs the timers and commands of a batch. Returns false if it must be executed {@code again}, because the commands
+     * have made {@link StateMachine#nextDeadline} throw; that run asks after each command, and the responsible ones
+     * fail. The first run asks only before results leave: the call may be expensive, and in a stored log a later
+     * command of the batch may repair what an earlier one broke.
+     */
+    private boolean execute(Batch batch, long now, HeldResults results, boolean again) {
+        sessions.firstRevision(FirstRevision.appliesTo(batch, facts.firstRevision()));
+        boolean mayRepeat = expire(now) && !again;
+        Membership next = batch.membership();
+        if (next != null) {
+            membership = next;
+            state.put(GroupFacts.CONFIGURATION_KEY, next.encode());
+        }
+        // Results that have left are final, so their commands run as they did the first time.
+        int answered = results.handedOver;
+        for (Bundle bundle : batch.bundles()) {
+            if (bundle.kind() == Bundle.Kind.QUERY) {
+                continue;
+            }
+            user.checkDeadlines(again && answered <= 0);
+            BundleResult result = bundles.run(bundle, batch.index(), now);
+            if (answered-- <= 0) {
+                results.add(result);
+            }
+            if (results.full()) {
+                if (mayRepeat && !askDeadline(false) && !user.hasOwnStructure()) {
+                    return false;
+                }
+                results.handOver();
+            }
+        }
+        for (Session full = sessions.overflown(); full != null; full = sessions.overflown()) {
+            bundles.end(full);
+        }
+        return askDeadline(false) || !mayRepeat || user.hasOwnStructure();
+    }
+
+    private void revertTo(FrozenState before) {
+        state.revertTo(before);
+        changes.clear();
+        try {
+            StateQuota quota = new StateQuota(state, bounds);
+            sessions = new Sessions(state, sessions.limits(), quota);
+            facts = GroupFacts.read(state);
+            execution.reverted(sessions);
+            user.reverted(quota);
+            bundles = new BundleExecution(context, sessions, user);
+        } catch (MalformedException e) {
+            throw new Invariant.Violation("the state before the batch cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Returns false when the machine throws. It then has no timer. */
+    private boolean askDeadline(boolean keepWrites) {
+        OptionalLong answer = user.nextDeadline(keepWrites);
+        userDeadline = answer.orElse(Long.MAX_VALUE);
+        return answer.isPresent();
     }
 
     /** From the state after the whole batch. */
@@ -197,35 +270,48 @@ public final class GroupMachine {
         }
         try {
             return BundleResult.of(bundle, 0, query(bundle.payload()));
+        } catch (CancellationException e) {
+            throw e;
         } catch (IllegalStateException e) {
             return BundleResult.failed(bundle, ErrorCode.INTERNAL, "the state machine cannot answer");
         }
     }
 
-    /** Before the commands, in (deadline, id) order; of equal deadlines sessions first, then the user's machine. */
-    private void expire(long now) {
+    /**
+     * Before the commands, in (deadline, id) order; of equal deadlines sessions first, then the user's machine.
+     * Returns whether the machine tells its next deadline afterwards.
+     */
+    private boolean expire(long now) {
         long latest = Long.MIN_VALUE;
         int calls = 0;
         while (true) {
             Session session = sessions.due(now);
-            long userDeadline = nextTimer();
-            if (session != null && session.deadline <= userDeadline) {
+            boolean answers = askDeadline(true);
+            long timer = knownTimer();
+            if (session != null && session.deadline <= timer) {
                 bundles.end(session);
-            } else if (userDeadline <= now) {
-                calls = userDeadline > latest ? 1 : calls + 1;
-                latest = Math.max(latest, userDeadline);
+            } else if (timer <= now) {
+                calls = timer > latest ? 1 : calls + 1;
+                latest = Math.max(latest, timer);
                 if (calls > MAX_AT_ONE_DEADLINE || !user.expire()) {
                     facts = facts.expiringAfter(now + EXPIRE_AGAIN_NANOS);
                 }
             } else {
-                return;
+                return answers;
             }
         }
     }
 
     /** Cluster time when the user's machine expires something next; {@link Long#MAX_VALUE} for never. */
     public long nextTimer() {
-        return Math.max(user.get().nextDeadline(), facts.expireAfter());
+        state.writable(true);
+        askDeadline(false);
+        state.writable(false);
+        return knownTimer();
+    }
+
+    private long knownTimer() {
+        return Math.max(userDeadline, facts.expireAfter());
     }
 
     /**
@@ -233,7 +319,7 @@ public final class GroupMachine {
      * no timer is due at its time.
      */
     public boolean isFast(Batch batch) {
-        if (batch.membership() != null || batch.proposedNanos() >= nextDeadline()) {
+        if (batch.membership() != null || batch.proposedNanos() >= knownDeadline()) {
             return false;
         }
         for (Bundle bundle : batch.bundles()) {
@@ -277,14 +363,29 @@ public final class GroupMachine {
         return Math.min(sessions.nextDeadline(), nextTimer());
     }
 
-    /** The whole state, in O(1) unless the user's machine keeps a structure of its own. */
+    /** As {@link #nextDeadline}, from the machine's answer at the end of the last batch. */
+    public long knownDeadline() {
+        return Math.min(sessions.nextDeadline(), knownTimer());
+    }
+
+    /** As {@link MerkleState#fingerprint}. It does not cover a structure of the machine's own. */
+    public int fingerprint() {
+        return state.fingerprint();
+    }
+
+    /** Whether the first {@link StateMachine#open} has made writes that were kept. */
+    public boolean changedByOpen() {
+        return changedByOpen;
+    }
+
+    /**
+     * The whole state, in O(1) unless the user's machine keeps a structure of its own.
+     *
+     * @throws MachineFailure when the user's machine throws; the state is unchanged
+     */
     public FrozenGroup freeze() {
         Invariant.check(!broken, "a state whose last batch failed was frozen");
-        return new FrozenGroup(
-                facts.index(),
-                facts.effectiveNanos(),
-                state.freeze(),
-                user.get().freeze());
+        return new FrozenGroup(facts.index(), facts.effectiveNanos(), state.freeze(), user.freeze());
     }
 
     /** Events that a session has not acknowledged, to be sent again to a reconnected client. */
@@ -383,6 +484,7 @@ public final class GroupMachine {
         private final List<BundleResult> held;
         private final Consumer<BundleResult> early;
         private long bytes;
+        private int handedOver;
 
         HeldResults(int expected, Consumer<BundleResult> early) {
             this.held = new ArrayList<>(expected);
@@ -392,11 +494,21 @@ public final class GroupMachine {
         void add(BundleResult result) {
             held.add(result);
             bytes += result.results().length();
-            if (bytes > HELD_BYTES) {
-                held.forEach(early);
-                held.clear();
-                bytes = 0;
-            }
+        }
+
+        boolean full() {
+            return bytes > HELD_BYTES;
+        }
+
+        void handOver() {
+            held.forEach(early);
+            handedOver += held.size();
+            drop();
+        }
+
+        void drop() {
+            held.clear();
+            bytes = 0;
         }
     }
 }

@@ -1,25 +1,21 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.api.Changes.Change;
-import io.concordat.api.Command;
-import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
-import java.util.ArrayList;
+import java.io.InputStream;
 import java.util.Collections;
-import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The user's state machine over its part of the group's state. A call that throws has no effect: its writes are rolled
@@ -30,94 +26,184 @@ import org.slf4j.LoggerFactory;
  * and a machine with a structure of its own, which cannot be rolled back.
  */
 final class UserMachine {
-    private static final Logger LOG = LoggerFactory.getLogger(UserMachine.class);
-    private static final Bytes SCOPE = Bytes.wrap(new byte[] {1});
+    private static final int MAX_FIGURES = 1_000;
+    private static final int MAX_FIGURE_NAMES_BYTES = 32 << 10;
 
-    private final Supplier<StateMachine> source;
+    private final MachineCalls calls;
+    private final MachineOpener opener;
     private final MerkleState state;
     private final CurrentCommand moment;
-    private final StateQuota quota;
-    private final TreeMap<String, Integer> failures = new TreeMap<>();
+    private final ChangeRecorder changes;
+    private StateQuota quota;
     private StateMachine machine;
-    private @Nullable List<Change> executed;
+    private boolean checkingDeadlines;
 
-    private interface Call {
-        @Nullable
-        Bytes run(StateMachine machine);
-    }
-
-    UserMachine(Supplier<StateMachine> source, MerkleState state, CurrentCommand moment, StateQuota quota) {
-        this.source = source;
+    /** Throws {@link MachineFailure} if the machine does not open. */
+    UserMachine(
+            MachineSource source, MerkleState state, CurrentCommand moment, StateQuota quota, ChangeRecorder changes) {
+        this.calls = source.calls();
+        this.opener = new MachineOpener(source, state);
         this.state = state;
         this.moment = moment;
         this.quota = quota;
-        this.machine = opened();
+        this.changes = changes;
+        this.machine = opener.open(moment.index() == 0 || source.newRules());
+        moment.drop();
     }
 
-    private StateMachine opened() {
-        KeyedState own = state.scoped(SCOPE);
-        StateMachine fresh = source.get();
-        fresh.open(own);
-        return fresh;
+    /** The whole batch was rolled back. */
+    void reverted(StateQuota before) {
+        quota = before;
+        machine = opener.replace(machine, false, moment.index());
+        moment.drop();
     }
 
-    /** For calls that change nothing. */
-    StateMachine get() {
-        return machine;
+    /** Whether a command fails if {@link StateMachine#nextDeadline} worked before it and throws after it. */
+    void checkDeadlines(boolean afterEachCommand) {
+        checkingDeadlines = afterEachCommand;
     }
 
+    /** Throws {@link MachineFailure}. */
+    void restore(InputStream own) {
+        calls.reading("restore", () -> {
+            machine.restore(own);
+            return true;
+        });
+    }
+
+    /** Throws {@link MachineFailure}, after logging it. */
+    @Nullable
+    Frozen freeze() {
+        try {
+            return calls.reading("freeze", () -> Optional.ofNullable(machine.freeze()))
+                    .orElse(null);
+        } catch (MachineFailure e) {
+            calls.report(e, moment.index(), "This state gets no hash or snapshot.");
+            throw e;
+        }
+    }
+
+    /** Only a machine with a structure of its own has a reason to override {@code freeze}, and so to fail in it. */
+    boolean hasOwnStructure() {
+        try {
+            return freeze() != null;
+        } catch (MachineFailure e) {
+            return true;
+        }
+    }
+
+    /** A bounded copy, because other threads read it. Empty when the machine fails. */
     SortedMap<String, Long> metrics() {
         try {
-            return machine.metrics();
-        } catch (RuntimeException e) {
+            return calls.reading("metrics", () -> copyOf(machine.metrics()));
+        } catch (MachineFailure e) {
+            calls.report(e, moment.index(), "Its figures are missing.");
             return Collections.emptySortedMap();
         }
     }
 
-    /** As {@link StateMachine#isFast}; false when the machine throws. */
-    boolean isFast(Bytes request) {
-        return answer(request, machine::isFast);
+    private SortedMap<String, Long> copyOf(SortedMap<String, Long> figures) {
+        SortedMap<String, Long> copy = new TreeMap<>();
+        int room = MAX_FIGURE_NAMES_BYTES;
+        for (Map.Entry<String, Long> figure :
+                Objects.requireNonNull(figures, "it returned null").entrySet()) {
+            String name = figure.getKey();
+            Long value = figure.getValue();
+            if (name != null
+                    && value != null
+                    && copy.size() < MAX_FIGURES
+                    && Bytes.utf8(name).length() <= room) {
+                room -= Bytes.utf8(name).length();
+                copy.put(name, value);
+            }
+        }
+        if (copy.size() < figures.size()) {
+            calls.warn("Figures of metrics() are left out: they are null, more than " + MAX_FIGURES
+                    + ", or their names have more than " + MAX_FIGURE_NAMES_BYTES + " bytes together.");
+        }
+        return copy;
     }
 
-    private static boolean answer(Bytes request, Predicate<Bytes> question) {
+    /** As {@link StateMachine#isFast}; false when the machine throws. */
+    boolean isFast(Bytes request) {
         try {
-            return question.test(request);
-        } catch (RuntimeException e) {
+            return calls.reading("isFast", () -> machine.isFast(request));
+        } catch (MachineFailure e) {
+            calls.report(e, moment.index(), "The request counts as slow.");
             return false;
+        }
+    }
+
+    private boolean onlyAdds(Bytes command) {
+        try {
+            return calls.writing("onlyAdds", () -> machine.onlyAdds(command));
+        } catch (MachineFailure e) {
+            e.rethrowIfLocal();
+            calls.report(e, moment.index(), "The command is executed.");
+            return false;
+        }
+    }
+
+    /**
+     * Empty when the machine throws.
+     *
+     * @param keepWrites for the calls before the timers of a batch. Stored logs were executed with their writes
+     */
+    OptionalLong nextDeadline(boolean keepWrites) {
+        state.mark();
+        try {
+            return OptionalLong.of(keepWrites ? calls.writing("nextDeadline", machine::nextDeadline) : tryDeadline());
+        } catch (MachineFailure e) {
+            e.rethrowIfLocal();
+            state.undoAfter(0);
+            calls.report(e, moment.index(), "No timer of this group runs while it fails.");
+            return OptionalLong.empty();
+        }
+    }
+
+    private long tryDeadline() {
+        int writes = state.writes();
+        int events = moment.events();
+        try {
+            return calls.writing("nextDeadline", machine::nextDeadline);
+        } finally {
+            if (state.writes() > writes) {
+                calls.warn("nextDeadline() has written to the state. The write is undone; move it to expire().");
+            }
+            state.undoAfter(writes);
+            moment.dropAfter(events);
         }
     }
 
     /** Throws {@link CommandRefused} when the machine has failed. */
     Bytes command(Session session, Bytes command, long number) {
-        if (quota.nearlyFull(session.clientKey()) && answer(command, machine::onlyAdds)) {
+        Bytes client = session.clientKey();
+        if (quota.nearlyFull(client) && onlyAdds(command)) {
             throw full();
         }
+        boolean checksDeadline = checkingDeadlines && nextDeadline(false).isPresent();
         moment.command(session.id(), number, command);
-        Bytes reply = call(
-                () -> "command " + number + " of session " + session.id().toHex(),
-                session.clientKey(),
-                m -> m.apply(moment));
-        if (reply == null) {
+        state.mark();
+        long before = state.bytes();
+        try {
+            Bytes reply = calls.writing("apply", () -> machine.apply(moment));
+            long growth = state.bytes() - before;
+            if (!quota.admits(client, growth) && !hasOwnStructure()) {
+                undo(!calls.writing("keyedOnly", () -> machine.keyedOnly(command)));
+                throw full();
+            }
+            if (checksDeadline) {
+                tryDeadline();
+            }
+            quota.charge(client, growth);
+            changes.add(command, reply);
+            moment.deliver(changes);
+            return reply;
+        } catch (MachineFailure e) {
+            failed("command " + number + " of session " + session.id().toHex(), e);
             throw new CommandRefused(
                     ErrorCode.FAILED,
                     "the state machine failed; the nodes' logs name the cause at index " + moment.index());
-        }
-        if (executed != null) {
-            executed.add(new Change(command.compact(), reply));
-        }
-        return reply;
-    }
-
-    /** From now on {@link #takeChanges} has the commands that were executed. */
-    void collectChanges() {
-        executed = new ArrayList<>();
-    }
-
-    /** Hands over the changes since the last call, if there are any. */
-    void takeChanges(Consumer<List<Change>> to) {
-        if (executed != null && !executed.isEmpty()) {
-            to.accept(executed);
-            executed.clear();
         }
     }
 
@@ -128,180 +214,69 @@ final class UserMachine {
 
     /** Returns false when the machine has thrown an exception. */
     boolean expire() {
-        return call(() -> "expire", null, m -> {
-                    m.expire(moment);
-                    return Bytes.EMPTY;
-                })
-                != null;
+        return withoutCommand("expire", () -> "the timer", () -> machine.expire(moment));
     }
 
     void sessionEnded(Session session) {
-        call(() -> "the end of session " + session.id().toHex(), null, m -> {
-            m.sessionEnded(session.id(), moment);
-            return Bytes.EMPTY;
-        });
+        withoutCommand(
+                "sessionEnded",
+                () -> "the end of session " + session.id().toHex(),
+                () -> machine.sessionEnded(session.id(), moment));
     }
 
-    /**
-     * Throws {@link IllegalStateException} when the machine throws. A query cannot write keyed state, so there is
-     * nothing to roll back.
-     */
-    Bytes query(Query query) {
-        try {
-            return machine.query(query);
-        } catch (OutOfMemoryError e) {
-            throw e;
-        } catch (Throwable e) {
-            report("a query", query.index(), e);
-            throw new IllegalStateException("the state machine cannot answer: " + e, e);
-        }
-    }
-
-    /**
-     * Null when the call has failed and was undone.
-     *
-     * @param client whose command it is; the group's own calls may always add
-     */
-    private @Nullable Bytes call(Supplier<String> what, @Nullable Bytes client, Call call) {
+    /** The group's own calls may always add to the state. Returns false when the call has failed and was undone. */
+    private boolean withoutCommand(String method, Supplier<String> what, Runnable call) {
         state.mark();
         long before = state.bytes();
         try {
-            Bytes reply = call.run(machine);
-            if (reply == null) {
-                throw new NullPointerException("a state machine must answer, not return null");
-            }
-            long growth = state.bytes() - before;
-            if (client != null && !quota.admits(client, growth) && machine.freeze() == null) {
-                undo(!machine.keyedOnly(moment.bytes()));
-                throw full();
-            }
-            quota.charge(client == null ? Bytes.EMPTY : client, growth);
-            moment.deliver();
-            return reply;
-        } catch (CommandRefused e) {
-            throw e;
-        } catch (Exception | AssertionError e) {
-            if (machine.freeze() != null) {
-                throw new ApplyFailedException(what.get(), moment.index(), e);
-            }
-            undo(true);
-            report(what.get(), moment.index(), e);
-            return null;
+            calls.writing(method, () -> {
+                call.run();
+                return true;
+            });
+        } catch (MachineFailure e) {
+            failed(what.get(), e);
+            return false;
         }
+        if (changes.asksForUnlisted() && !moment.hasPublished() && (state.writes() > 0 || hasOwnStructure())) {
+            changes.addUnlisted();
+        }
+        quota.charge(Bytes.EMPTY, state.bytes() - before);
+        moment.deliver(changes);
+        return true;
+    }
+
+    /**
+     * Throws {@link IllegalStateException} when the machine throws or returns null. A query cannot write keyed state,
+     * so there is nothing to roll back.
+     */
+    Bytes query(Query query) {
+        try {
+            return calls.reading("query", () -> machine.query(query));
+        } catch (MachineFailure e) {
+            calls.report(e, query.index(), "The caller gets an error and the group continues.");
+            throw new IllegalStateException("the state machine cannot answer: " + e.thrownText(), e);
+        }
+    }
+
+    private void failed(String what, MachineFailure failure) {
+        failure.rethrowIfLocal();
+        if (hasOwnStructure()) {
+            throw new ApplyFailedException(what, moment.index(), failure);
+        }
+        calls.report(failure, moment.index(), "Nothing was changed by " + what + ", and the group continues.");
+        undo(true);
     }
 
     private void undo(boolean derived) {
         state.undo();
         moment.drop();
         if (derived) {
-            machine = opened();
-        }
-    }
-
-    /** A client can repeat a failing command: each place in the code is logged at the 1st, 2nd, 4th, 8th … failure. */
-    private void report(String what, long index, Throwable cause) {
-        StackTraceElement[] trace = cause.getStackTrace();
-        int times = failures.merge(cause.getClass() + (trace.length == 0 ? "" : " at " + trace[0]), 1, Integer::sum);
-        if (Integer.bitCount(times) == 1) {
-            LOG.warn(
-                    "The state machine threw an exception in {} at index {} (the same as {} times before). The call"
-                            + " changed nothing and the group continues. Correct the state machine.",
-                    what,
-                    index,
-                    times - 1,
-                    cause);
-        }
-    }
-
-    /**
-     * What the state machine sees of the command that is executed; one object per group, reused for every command.
-     * Events are held until the call has succeeded.
-     */
-    static final class CurrentCommand implements Command {
-        private final Sessions sessions;
-        private long clusterNanos;
-        private long index;
-        private Bytes session = Bytes.EMPTY;
-        private Bytes bytes = Bytes.EMPTY;
-        private long number;
-        private final List<Emitted> emitted = new ArrayList<>();
-
-        private record Emitted(Bytes session, Bytes event) {}
-
-        CurrentCommand(Sessions sessions) {
-            this.sessions = sessions;
-        }
-
-        void batch(long batchIndex, long effectiveNanos) {
-            index = batchIndex;
-            clusterNanos = effectiveNanos;
-        }
-
-        void command(Bytes ofSession, long commandNumber, Bytes commandBytes) {
-            session = ofSession;
-            number = commandNumber;
-            bytes = commandBytes;
-        }
-
-        @Override
-        public Bytes bytes() {
-            return bytes;
-        }
-
-        @Override
-        public Bytes session() {
-            return session;
-        }
-
-        @Override
-        public long number() {
-            return number;
-        }
-
-        @Override
-        public Bytes clientKey() {
-            Session sender = sessions.find(session);
-            return sender == null ? session : sender.clientKey();
-        }
-
-        @Override
-        public boolean maySpeakFor(Bytes other) {
-            Session speaker = sessions.find(session);
-            Session meant = sessions.find(other);
-            return speaker != null && meant != null && speaker.clientKey().equals(meant.clientKey());
-        }
-
-        @Override
-        public long index() {
-            return index;
-        }
-
-        @Override
-        public long clusterNanos() {
-            return clusterNanos;
-        }
-
-        @Override
-        public int revision() {
-            return sessions.firstRevision() ? 1 : Command.super.revision();
-        }
-
-        @Override
-        public void emit(Bytes toSession, Bytes event) {
-            emitted.add(new Emitted(Objects.requireNonNull(toSession), Objects.requireNonNull(event)));
-        }
-
-        /** The call has succeeded. */
-        void deliver() {
-            if (!emitted.isEmpty()) {
-                emitted.forEach(e -> sessions.emit(e.session(), e.event()));
-                emitted.clear();
+            machine = opener.replace(machine, true, moment.index());
+            if (state.writes() > 0) {
+                changes.addUnlisted();
+                calls.warn("open() has written to the state after a failed call, on all replicas. To store first"
+                        + " values only once, store a marker with them that no command removes.");
             }
-        }
-
-        /** The call has failed. */
-        void drop() {
-            emitted.clear();
         }
     }
 
@@ -312,25 +287,8 @@ final class UserMachine {
     public static final class ApplyFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        ApplyFailedException(String call, long index, Throwable cause) {
-            super("the state machine failed in " + call + " at index " + index + ": " + cause, cause);
-        }
-    }
-
-    /** Thrown in place of a reply: the command has changed nothing, and its result is this refusal. */
-    static final class CommandRefused extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final ErrorCode code;
-
-        /** Both become part of the replicated state, so they must be the same on all replicas. */
-        CommandRefused(ErrorCode code, String message) {
-            super(message, null, false, false);
-            this.code = code;
-        }
-
-        Bytes result() {
-            return Bytes.utf8(code + " " + getMessage());
+        ApplyFailedException(String call, long index, MachineFailure cause) {
+            super(call + " at index " + index + " cannot be undone: " + cause.getMessage(), cause.getCause());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.replica;
 
-import io.concordat.api.StateMachine;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
@@ -10,29 +9,26 @@ import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
+import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.replica.PendingBundles.Routes;
 import io.concordat.engine.internal.replica.PendingBundles.SessionKey;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
-import io.concordat.engine.internal.snapshot.Manifest;
-import io.concordat.engine.internal.snapshot.SnapshotSchedule;
-import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
-import io.concordat.engine.internal.snapshot.SnapshotWriter;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -46,11 +42,11 @@ import org.jspecify.annotations.Nullable;
 final class Applier {
     /** How long to wait for a snapshot that is being written, before looking again. */
     private static final long BUSY_NANOS = 50_000_000;
-    /** Fewer are executed where they were committed, if they are fast: waking this loop's thread costs more. */
+
     private static final int HEADER_BYTES = 16 << 10;
+    private static final long REFRESH_NANOS = 1_000_000_000;
 
-    private static final long METRICS_NANOS = 1_000_000_000;
-
+    /** Fewer are executed where they were committed, if they are fast: waking this loop's thread costs more. */
     private static final int FEW = 16;
     /** Bundles for whose commands receipts are given. */
     private static final int STORED_RUNS = 4_096;
@@ -69,11 +65,16 @@ final class Applier {
     final LongAdder applyNanos = new LongAdder();
 
     final Pauses pauses;
+    final StateHasher hasher;
+    final BlockedCallWatch blocking;
+    final DivergenceWatch divergence;
+    private final MachineCalls calls;
+    private final StructureSamples samples;
+    private final boolean mayRunInline;
     private final TreeMap<Long, List<PendingReads.Read>> reads = new TreeMap<>();
     private final TreeMap<Long, List<Consumer<@Nullable FrozenGroup>>> freezes = new TreeMap<>();
     private @Nullable GroupMachine machine;
     private volatile SortedMap<String, Long> metrics;
-    private long metricsAt;
     private volatile long applied;
     private volatile boolean stopped;
 
@@ -101,22 +102,59 @@ final class Applier {
         this.routes = routes;
         this.listener = listener;
         this.pauses = new Pauses(clock);
-        GroupMachine first = open(context, restored);
+        HostSetup setup = context.setup();
+        String name = context.group().name();
+        // Inline calls borrow threads that all groups share. Only a program's own groups have a feed.
+        this.mayRunInline = setup.groups().size() == 1 || context.group().changes() == null;
+        this.calls = new MachineCalls(name);
+        this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
+        this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
+        this.runs = new ExecutedRuns(setup.protocol().proofs().certifies() ? STORED_RUNS : 0);
+        List<Integer> peers = setup.genesis().members().stream()
+                .map(Membership.Member::node)
+                .filter(node -> node != context.self())
+                .toList();
+        this.divergence = new DivergenceWatch(name, peers, context.everyMember(), context.conditions());
+        this.samples =
+                new StructureSamples(clock, hasher, divergence.structure, () -> peers.isEmpty() ? null : freeze());
+        this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
+        blocking.start();
+        GroupMachine first = open(restored);
         this.machine = first;
         this.metrics = first.metrics();
         this.applied = first.appliedIndex();
-        this.snapshots = new DueSnapshots(context, restored == null ? null : restored.manifest(), listener);
-        this.runs = new ExecutedRuns(context.setup().protocol().proofs().certifies() ? STORED_RUNS : 0);
+        loop.schedule(REFRESH_NANOS, guarded(this::refresh));
     }
 
-    private static GroupMachine open(ReplicaContext context, @Nullable LoadedSnapshot from) {
+    private GroupMachine open(@Nullable LoadedSnapshot from) {
         HostSetup setup = context.setup();
-        Supplier<StateMachine> machines = context.group().machines();
-        GroupMachine machine = from == null
+        MachineSource machines = new MachineSource(context.group().machines(), calls, from != null && from.newRules());
+        GroupMachine opened = from == null
                 ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
                 : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);
-        machine.publishChangesTo(context.group().changes());
-        return machine;
+        opened.publishChangesTo(context.group().changes());
+        if (from != null) {
+            snapshots.restored(from.manifest(), opened.changedByOpen());
+            divergence.structure.restored(opened.appliedIndex());
+            divergence.keyed.restored(opened.appliedIndex());
+            divergence.keyed.own(opened.appliedIndex(), opened.fingerprint());
+        }
+        return opened;
+    }
+
+    private void refresh() {
+        metrics = machine().metrics();
+        samples.tick(applied);
+        loop.schedule(REFRESH_NANOS, guarded(this::refresh));
+    }
+
+    /** Null when the user's machine fails, which is logged. */
+    private @Nullable FrozenGroup freeze() {
+        try {
+            return machine().freeze();
+        } catch (MachineFailure e) {
+            return null;
+        }
     }
 
     void apply(List<LogEntry> entries) {
@@ -127,13 +165,9 @@ final class Applier {
             }
             long ended = clock.monotonicNanos();
             applyNanos.add(ended - began);
-            if (ended - metricsAt > METRICS_NANOS) {
-                metricsAt = ended;
-                metrics = machine().metrics();
-            }
-            listener.applied(machine().appliedIndex(), machine().nextDeadline(), entries);
+            listener.applied(machine().appliedIndex(), machine().knownDeadline(), entries);
         });
-        if (few(entries)) {
+        if (mayRunInline && few(entries)) {
             runInlineIf(() -> entries.stream().allMatch(e -> machine().isFast(e.batch())), all);
         } else {
             loop.execute(all);
@@ -172,10 +206,8 @@ final class Applier {
     void swap(Supplier<LoadedSnapshot> from, Runnable then) {
         onLoop(() -> {
             machine = null;
-            snapshots.writer.breakOff();
-            LoadedSnapshot loaded = from.get();
-            machine = open(context, loaded);
-            snapshots.restored(loaded.manifest());
+            snapshots.breakOff();
+            machine = open(from.get());
             passed(machine().appliedIndex());
             while (!freezes.isEmpty() && freezes.firstKey() < applied) {
                 freezes.pollFirstEntry().getValue().forEach(waiting -> waiting.accept(null));
@@ -217,7 +249,7 @@ final class Applier {
                 reads.computeIfAbsent(index, i -> new ArrayList<>()).addAll(queries);
             }
         });
-        if (queries.size() <= FEW) {
+        if (mayRunInline && queries.size() <= FEW) {
             runInlineIf(() -> queries.stream().allMatch(q -> machine().isFast(q.query())), all);
         } else {
             loop.execute(all);
@@ -226,13 +258,13 @@ final class Applier {
 
     /**
      * Hands {@code then} the state at exactly {@code index} (0: the current one), or null when that index has passed or
-     * was not reached within {@code waitNanos}.
+     * was not reached within {@code waitNanos}, or when the user's machine fails.
      */
     void freezeAt(long index, long waitNanos, Consumer<@Nullable FrozenGroup> then) {
         onLoop(() -> {
             long now = machine().appliedIndex();
             if (index == 0 || index == now) {
-                then.accept(machine().freeze());
+                then.accept(freeze());
             } else if (index < now || waitNanos <= 0) {
                 then.accept(null);
             } else {
@@ -276,6 +308,8 @@ final class Applier {
             done.events().forEach(this::send);
         }
         snapshots.executed(entry, machine());
+        divergence.keyed.own(done.index(), machine().fingerprint());
+        samples.executed(done.index(), done.effectiveNanos());
         passed(done.index());
     }
 
@@ -286,7 +320,7 @@ final class Applier {
         }
         List<Consumer<@Nullable FrozenGroup>> waiting = freezes.remove(applied);
         if (waiting != null) {
-            FrozenGroup frozen = machine().freeze();
+            FrozenGroup frozen = freeze();
             waiting.forEach(then -> then.accept(frozen));
         }
     }
@@ -335,6 +369,8 @@ final class Applier {
                             query,
                             ErrorCode.REPLY_DROPPED,
                             BundleResult.tooLarge("the answer", answer.length(), mostReplyBytes()));
+        } catch (CancellationException e) {
+            throw e;
         } catch (IllegalStateException e) {
             reply = noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
         }
@@ -358,16 +394,22 @@ final class Applier {
             try {
                 task.run();
             } catch (Throwable e) {
-                stopped = true;
-                listener.failed(e);
+                if (!(stopped && e instanceof CancellationException)) {
+                    stopped = true;
+                    listener.failed(Thrown.printable(e));
+                }
             }
             pauses.since(began);
         };
     }
 
+    /** Also interrupts a call of the user's machine, so that the node can close. */
     void stop() {
         stopped = true;
-        snapshots.writer.stop();
+        blocking.stop();
+        snapshots.stop();
+        hasher.views().stop();
+        calls.cancel();
     }
 
     /** The last index executed. */
@@ -378,172 +420,5 @@ final class Applier {
     /** The metrics of the state machine, about a second old. */
     SortedMap<String, Long> metrics() {
         return metrics;
-    }
-
-    /** The log index of recently executed commands, for receipts. Confined to the applying loop. */
-    private static final class ExecutedRuns {
-        private final int most;
-        private final Deque<Run> runs = new ArrayDeque<>();
-
-        /** Consecutive commands of one bundle. */
-        private record Run(Bytes session, long first, int count, long index) {
-            boolean holds(Bytes ofSession, long number) {
-                return number >= first && number - first < count && session.equals(ofSession);
-            }
-        }
-
-        /** @param most how many bundles are stored; 0 where members give no receipts */
-        ExecutedRuns(int most) {
-            this.most = most;
-        }
-
-        void executed(BundleResult result, long index) {
-            ErrorCode error = result.error();
-            if (most == 0 || error != null || result.kind() != Bundle.Kind.COMMANDS) {
-                return;
-            }
-            // Compact: a slice would keep the whole frame in memory.
-            runs.addLast(new Run(result.session().compact(), result.firstNumber(), result.count(), index));
-            if (runs.size() > most) {
-                runs.removeFirst();
-            }
-        }
-
-        /** The index of the first stored batch with the command, 0 for none. */
-        long indexOf(Bytes session, long number) {
-            for (Run run : runs) {
-                if (run.holds(session, number)) {
-                    return run.index();
-                }
-            }
-            return 0;
-        }
-    }
-
-    /**
-     * Takes a snapshot where one is due or requested, unless the previous one is still being written. Confined to the
-     * applying loop.
-     */
-    private static final class DueSnapshots {
-        private final SnapshotSchedule schedule;
-        private final SnapshotWriter writer;
-        private final Membership genesis;
-        private final boolean used;
-        private final Listener listener;
-        private LogTail last;
-        private long requestedAt;
-
-        /** {@code restored}: the snapshot from which execution continues, null for none. */
-        DueSnapshots(ReplicaContext context, @Nullable Manifest restored, Listener listener) {
-            HostSetup setup = context.setup();
-            this.schedule = new SnapshotSchedule(
-                    setup.settings(),
-                    setup.protocol().snapshotStride(setup.settings()),
-                    restored == null ? Pace.NONE : restored.pace());
-            this.writer = new SnapshotWriter(
-                    context.store(),
-                    setup.runtime().pool(),
-                    context.readLoop(),
-                    setup.runtime().clock(),
-                    setup.settings(),
-                    listener::snapshotEnded);
-            this.genesis = setup.genesis().withoutClients();
-            this.used = setup.protocol().compacts();
-            this.last = restored == null ? LogTail.EMPTY : restored.id().position();
-            this.listener = listener;
-        }
-
-        private void refuse(String reason) {
-            listener.snapshotEnded(new Event.SnapshotRefused(reason));
-        }
-
-        /** {@code machine} has just executed {@code entry}. */
-        void executed(LogEntry entry, GroupMachine machine) {
-            last = new LogTail(entry.term(), entry.index(), entry.hash());
-            boolean due = schedule.executed(entry);
-            boolean requested = entry.index() == requestedAt;
-            if (requested && !writer.ready(true)) {
-                refuse("the previous snapshot is still being written, or none can be");
-            } else if (requested || (due && used && writer.ready(false))) {
-                take(machine);
-            }
-        }
-
-        /** Takes a snapshot after the entry at {@code index}. */
-        void takeAt(long index) {
-            if (index <= last.index()) {
-                refuse("its index has passed");
-            } else {
-                requestedAt = index;
-            }
-        }
-
-        /** Takes a snapshot or refuses it; returns false while the previous one is being written. */
-        boolean takeNow(GroupMachine machine) {
-            if (!used) {
-                refuse("the protocol makes no use of snapshots");
-            } else if (writer.hasStopped()) {
-                refuse("the node is stopping");
-            } else if (last.index() == 0) {
-                refuse("nothing has been executed yet");
-            } else if (writer.ready(true)) {
-                take(machine);
-            } else {
-                return false;
-            }
-            return true;
-        }
-
-        private void take(GroupMachine machine) {
-            Membership known = machine.membership();
-            writer.take(
-                    machine.freeze(),
-                    new WriteJob.Metadata(last.term(), last.hash(), known == null ? genesis : known, schedule.pace()));
-        }
-
-        void restored(Manifest from) {
-            last = from.id().position();
-            schedule.restored(from.pace());
-        }
-    }
-
-    /**
-     * The longest time in the last minute that a loop of this replica was blocked: how late a tick came on the group's
-     * loop, and how long one task held the applying loop. Thread-safe.
-     */
-    static final class Pauses {
-        private static final int SECONDS = 60;
-        private static final long SECOND_NANOS = 1_000_000_000L;
-
-        private final Clock clock;
-        private final long[] longest = new long[SECONDS]; // under this
-        private final long[] second = new long[SECONDS]; // under this
-
-        Pauses(Clock clock) {
-            this.clock = clock;
-        }
-
-        /** A task that was due, or began, at {@code since} (monotonic) has ended now. */
-        void since(long since) {
-            long now = clock.monotonicNanos();
-            long at = now / SECOND_NANOS;
-            int slot = (int) Math.floorMod(at, (long) SECONDS);
-            synchronized (this) {
-                if (second[slot] != at) {
-                    second[slot] = at;
-                    longest[slot] = 0;
-                }
-                longest[slot] = Math.max(longest[slot], now - since);
-            }
-        }
-
-        synchronized long longestMillis() {
-            long oldest = clock.monotonicNanos() / SECOND_NANOS - SECONDS;
-            long found = 0;
-            for (int i = 0; i < SECONDS; i++) {
-                found = second[i] > oldest ? Math.max(found, longest[i]) : found;
-            }
-            return found / 1_000_000;
-        }
     }
 }

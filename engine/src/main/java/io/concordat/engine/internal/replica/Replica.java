@@ -45,6 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
     private static final long TICK_NANOS = 10_000_000;
+    private static final long SECOND_NANOS = 1_000_000_000;
     private static final int MAX_ADMIN_REQUESTS = 16;
     private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
 
@@ -80,6 +81,7 @@ public final class Replica extends ReplicaLoop {
     private long lastWrite;
     private long now;
     private long lastAdminRequest;
+    private long secondsLedBlocked;
 
     /** Starts the protocol; {@link #start} starts the clock. The loaded state in {@code group} must not be kept. */
     public Replica(ReplicaContext context, OpenedGroup group) {
@@ -151,6 +153,7 @@ public final class Replica extends ReplicaLoop {
         }
         tickDue = clock.monotonicNanos() + TICK_NANOS;
         loop.schedule(TICK_NANOS, this::tick);
+        loop.schedule(SECOND_NANOS, () -> post(this::eachSecond));
     }
 
     public PeerTraffic peers() {
@@ -280,6 +283,17 @@ public final class Replica extends ReplicaLoop {
         } else {
             conditions().clear(Condition.DISK_FULL);
         }
+    }
+
+    private void eachSecond() {
+        applier.divergence.round((to, own) -> peers.send(to, own.toMessage(), 0));
+        if (!applier.blocking.executionBlocked()) {
+            secondsLedBlocked = 0;
+        } else if (role.role().leads() && ++secondsLedBlocked > 1 && Long.bitCount(secondsLedBlocked) == 1) {
+            // Heartbeats would keep a leader that answers nothing. The intervals grow: all members may be blocked.
+            request(new AdminRequest.TransferLeadership(0), outcome -> {});
+        }
+        loop.schedule(SECOND_NANOS, () -> post(this::eachSecond));
     }
 
     private void tick() {

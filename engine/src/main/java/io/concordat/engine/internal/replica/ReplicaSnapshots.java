@@ -90,7 +90,10 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
 
     @Override
     public void on(int sender, SnapshotMessage.Absent absent) {
-        if (fetch != null) {
+        Fingerprint theirs = Fingerprint.in(absent);
+        if (theirs != null) {
+            applier.divergence.received(sender, theirs);
+        } else if (fetch != null) {
             fetch.received(sender, absent);
         }
     }
@@ -142,15 +145,17 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
     }
 
     /**
-     * Hashes a frozen view in the pool. An index that is not reached in time is skipped: the protocol asks for later
+     * Hashes a frozen view off the loop. An index that is not reached in time is skipped: the protocol asks for later
      * ones.
      */
     void readRoot(long index) {
         applier.freezeAt(index, ROOT_WAIT_NANOS, frozen -> {
-            if (frozen != null) {
-                pool.execute(() -> {
-                    FrozenGroup.Content content = frozen.content();
-                    replica.stepLater(new Event.RootRead(index, content.root(), content.bytes()));
+            if (frozen != null || applier.applied() == index) {
+                applier.hasher.hash(frozen, FrozenGroup::content, content -> {
+                    applier.blocking.checkpoint(content != null);
+                    if (content != null) {
+                        replica.stepLater(new Event.RootRead(index, content.root(), content.bytes()));
+                    }
                 });
             }
         });

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
-import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.Budget;
@@ -11,11 +11,10 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.concordat.transport.wire.ClientWire.StatusRequest;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers status requests. The state is hashed in the pool, on a frozen view. */
+/** Answers status requests. The state is hashed off the loops, on a frozen view. */
 final class StatusReporter {
     private static final int MAX_WAITING = 256;
     private static final long MAX_WAIT_MILLIS = 60_000;
@@ -24,9 +23,10 @@ final class StatusReporter {
     private final Applier applier;
     private final ReplicaSnapshots snapshots;
     private final Backpressure backpressure;
-    private final Executor pool;
     private final Supplier<Protocol.Status> status;
     private final Budget waiting = new Budget(MAX_WAITING);
+
+    private record Hashed(long index, Hash root) {}
 
     /** {@code status} is thread-safe, so that many requests do not load the replica's loop. */
     StatusReporter(
@@ -39,7 +39,6 @@ final class StatusReporter {
         this.applier = applier;
         this.snapshots = snapshots;
         this.backpressure = backpressure;
-        this.pool = context.pool();
         this.status = status;
     }
 
@@ -61,18 +60,18 @@ final class StatusReporter {
             if (mayWait) {
                 waiting.giveBack(1);
             }
-            pool.execute(() -> {
+            applier.hasher.hash(frozen, state -> new Hashed(state.index(), state.root()), hashed -> {
                 // Before the answer, which contains the bytes held for clients.
                 answered.run();
-                send(from, request.getId(), status.get(), frozen);
+                send(from, request.getId(), status.get(), hashed);
             });
         });
     }
 
-    private void send(ClientConnection to, long id, Protocol.Status current, @Nullable FrozenGroup frozen) {
+    private void send(ClientConnection to, long id, Protocol.Status current, @Nullable Hashed hashed) {
         StatusReply.Builder reply = metrics(current).setId(id);
-        if (frozen != null) {
-            reply.setStateHash(ClientFrames.wrap(frozen.root().bytes())).setStateIndex(frozen.index());
+        if (hashed != null) {
+            reply.setStateHash(ClientFrames.wrap(hashed.root().bytes())).setStateIndex(hashed.index());
         }
         to.send(new Frame(Frame.Kind.STATUS_REPLY, context.groupId(), ClientFrames.bytes(reply.build()), List.of()));
     }

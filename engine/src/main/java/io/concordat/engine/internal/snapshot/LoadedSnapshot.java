@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.snapshot;
 
-import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteReader;
@@ -11,6 +10,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
@@ -23,7 +23,6 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +31,9 @@ import org.slf4j.LoggerFactory;
  * A snapshot read back and verified: every chunk against the manifest, the whole against the state hash.
  *
  * @param own the state machine's own structure, read from the disk as it is consumed; null when all state is keyed
+ * @param newRules as {@link MachineSource#newRules}
  */
-public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable InputStream own) {
+public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable InputStream own, boolean newRules) {
     /** Reads all of it; takes as long as the disk and the hashing need, so not for loops that serve clients. */
     public static LoadedSnapshot load(SnapshotStore store, Manifest manifest) throws IOException {
         MerkleState state = new MerkleState();
@@ -44,12 +44,15 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         mustBe(manifest, manifest.buckets().root(), state.root());
         mustBe(manifest, manifest.own(), digest(store, manifest, next));
         InputStream own = manifest.own() == null ? null : new OwnStructure(store, manifest, next);
-        return new LoadedSnapshot(manifest, state, own);
+        return new LoadedSnapshot(manifest, state, own, false);
+    }
+
+    public LoadedSnapshot underNewRules() {
+        return new LoadedSnapshot(manifest, state, own, true);
     }
 
     /** The group in this state, with a new state machine. The state machine's own structure can be read once. */
-    public GroupMachine restore(
-            GroupContext context, Limits limits, Settings settings, Supplier<StateMachine> machines) {
+    public GroupMachine restore(GroupContext context, Limits limits, Settings settings, MachineSource machines) {
         try {
             GroupMachine machine = new GroupMachine(context, limits, settings, machines, state);
             if (own != null) {
@@ -61,7 +64,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                     manifest.index(),
                     machine.appliedIndex());
             return machine;
-        } catch (MalformedException | IOException e) {
+        } catch (MalformedException e) {
             throw new Invariant.Violation("a verified snapshot cannot be restored: " + e.getMessage());
         }
     }

@@ -57,6 +57,11 @@ public final class FrozenState implements View {
         visit(pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH], visitor);
     }
 
+    @Nullable
+    TreeNode top(int bucket) {
+        return pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH];
+    }
+
     private static boolean visit(@Nullable TreeNode node, Visitor visitor) {
         return node == null
                 || (visit(node.left, visitor) && visitor.visit(node.key, node.value) && visit(node.right, visitor));

@@ -24,6 +24,7 @@ public final class MerkleState implements KeyedState {
     private final List<Change> changes = new ArrayList<>();
     private boolean recording;
     private long bytes;
+    private int fingerprint;
 
     /** What a bucket held before a write. */
     private record Change(int bucket, @Nullable TreeNode before) {}
@@ -75,7 +76,9 @@ public final class MerkleState implements KeyedState {
         if (pages[at].owner != owner) {
             pages[at] = pages[at].copyFor(owner);
         }
-        bytes += TreeNode.bytes(now) - TreeNode.bytes(pages[at].buckets[bucket % Page.WIDTH]);
+        TreeNode old = pages[at].buckets[bucket % Page.WIDTH];
+        bytes += TreeNode.bytes(now) - TreeNode.bytes(old);
+        fingerprint += TreeNode.fingerprint(now) - TreeNode.fingerprint(old);
         pages[at].buckets[bucket % Page.WIDTH] = now;
         pages[at].digest = null;
     }
@@ -102,6 +105,11 @@ public final class MerkleState implements KeyedState {
         return bytes;
     }
 
+    /** A checksum of the content, kept up to date by each write. It finds accidents; only the root is a proof. */
+    public int fingerprint() {
+        return fingerprint;
+    }
+
     /** Records changes from here on, so that {@link #undo} can take them back; ends with {@link #writable}. */
     public void mark() {
         recording = true;
@@ -110,10 +118,33 @@ public final class MerkleState implements KeyedState {
 
     /** Takes back all changes since the last {@link #mark}. */
     public void undo() {
-        for (int i = changes.size() - 1; i >= 0; i--) {
-            set(changes.get(i).bucket(), changes.get(i).before());
+        undoAfter(0);
+    }
+
+    /** How many writes have changed something since the last {@link #mark}. */
+    public int writes() {
+        return changes.size();
+    }
+
+    /** Takes back the changes since {@link #writes} had this value. */
+    public void undoAfter(int writes) {
+        while (changes.size() > writes) {
+            Change last = changes.remove(changes.size() - 1);
+            set(last.bucket(), last.before());
         }
+    }
+
+    /** Goes back to an earlier view of this state; returns whether anything was written since. */
+    public boolean revertTo(FrozenState earlier) {
         changes.clear();
+        boolean written = false;
+        for (int bucket = 0; bucket < BucketDigests.BUCKETS; bucket++) {
+            if (pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH] != earlier.top(bucket)) {
+                set(bucket, earlier.top(bucket));
+                written = true;
+            }
+        }
+        return written;
     }
 
     /** Rehashes the buckets changed since the last root, of this state or of a frozen view of it. */

@@ -2,6 +2,8 @@ package io.concordat.engine.internal.state;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.BucketDigests.Digest;
+import io.concordat.runtime.HostRuntime.SeededRandom;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,17 +25,33 @@ final class TreeNode {
     /** Memory that this subtree is estimated to take; equal contents give equal sums. */
     private final long bytes;
 
+    /** The sum of the checksums of this subtree's entries, so independent of its shape. */
+    private final int fingerprint;
+
     /** The digest of the subtree as a bucket, known only where it once was a bucket's top. */
     @Nullable
     Digest digest;
 
-    private TreeNode(Bytes key, Bytes value, @Nullable TreeNode left, @Nullable TreeNode right) {
+    private TreeNode(Bytes key, Bytes value, int checksum, @Nullable TreeNode left, @Nullable TreeNode right) {
         this.key = key;
         this.value = value;
         this.left = left;
         this.right = right;
         this.height = 1 + Math.max(height(left), height(right));
         this.bytes = ENTRY_OVERHEAD + key.length() + value.length() + bytes(left) + bytes(right);
+        this.fingerprint = checksum + fingerprint(left) + fingerprint(right);
+    }
+
+    /** Members compare it, so it must not change. A CRC is linear: unmixed, swapped values could cancel out. */
+    private static int checksum(Bytes key, Bytes value) {
+        CRC32C crc = new CRC32C();
+        crc.update(key.backingArray(), key.backingOffset(), key.length());
+        crc.update(value.backingArray(), value.backingOffset(), value.length());
+        return (int) SeededRandom.mix(((long) key.length() << 32) | crc.getValue());
+    }
+
+    static int fingerprint(@Nullable TreeNode node) {
+        return node == null ? 0 : node.fingerprint;
     }
 
     static @Nullable Bytes get(@Nullable TreeNode top, Bytes key) {
@@ -51,11 +69,13 @@ final class TreeNode {
     /** The same object when nothing changes, so that digests survive. */
     static TreeNode put(@Nullable TreeNode at, Bytes key, Bytes value) {
         if (at == null) {
-            return new TreeNode(key.compact(), value.compact(), null, null);
+            return new TreeNode(key.compact(), value.compact(), checksum(key, value), null, null);
         }
         int order = key.compareTo(at.key);
         if (order == 0) {
-            return at.value.equals(value) ? at : new TreeNode(at.key, value.compact(), at.left, at.right);
+            return at.value.equals(value)
+                    ? at
+                    : new TreeNode(at.key, value.compact(), checksum(key, value), at.left, at.right);
         }
         if (order < 0) {
             TreeNode left = put(at.left, key, value);
@@ -117,7 +137,8 @@ final class TreeNode {
     }
 
     private static TreeNode of(TreeNode entry, @Nullable TreeNode left, @Nullable TreeNode right) {
-        return new TreeNode(entry.key, entry.value, left, right);
+        int checksum = entry.fingerprint - fingerprint(entry.left) - fingerprint(entry.right);
+        return new TreeNode(entry.key, entry.value, checksum, left, right);
     }
 
     static long bytes(@Nullable TreeNode node) {

@@ -1,0 +1,133 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.Changes.Change;
+import io.concordat.api.Command;
+import io.concordat.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What the state machine sees of the command that is executed; one object per group, reused for every command.
+ * Events are held until the call has succeeded.
+ */
+final class CurrentCommand implements Command {
+    private final MachineCalls calls;
+    private Sessions sessions;
+    private long clusterNanos;
+    private long index;
+    private Bytes session = Bytes.EMPTY;
+    private Bytes bytes = Bytes.EMPTY;
+    private long number;
+    private final List<Emitted> emitted = new ArrayList<>();
+    private final List<Change> published = new ArrayList<>();
+
+    private record Emitted(Bytes session, Bytes event) {}
+
+    CurrentCommand(Sessions sessions, MachineCalls calls) {
+        this.sessions = sessions;
+        this.calls = calls;
+    }
+
+    /** The whole batch was rolled back. */
+    void reverted(Sessions before) {
+        sessions = before;
+    }
+
+    void batch(long batchIndex, long effectiveNanos) {
+        index = batchIndex;
+        clusterNanos = effectiveNanos;
+    }
+
+    void command(Bytes ofSession, long commandNumber, Bytes commandBytes) {
+        session = ofSession;
+        number = commandNumber;
+        bytes = commandBytes;
+    }
+
+    @Override
+    public Bytes bytes() {
+        return bytes;
+    }
+
+    @Override
+    public Bytes session() {
+        return session;
+    }
+
+    @Override
+    public long number() {
+        return number;
+    }
+
+    @Override
+    public Bytes clientKey() {
+        Session sender = sessions.find(session);
+        return sender == null ? session : sender.clientKey();
+    }
+
+    @Override
+    public boolean maySpeakFor(Bytes other) {
+        Session speaker = sessions.find(session);
+        Session meant = sessions.find(other);
+        return speaker != null && meant != null && speaker.clientKey().equals(meant.clientKey());
+    }
+
+    @Override
+    public long index() {
+        return index;
+    }
+
+    @Override
+    public long clusterNanos() {
+        return clusterNanos;
+    }
+
+    @Override
+    public int revision() {
+        return sessions.firstRevision() ? 1 : Command.super.revision();
+    }
+
+    @Override
+    public void emit(Bytes toSession, Bytes event) {
+        calls.checkWrite("an event was emitted");
+        emitted.add(new Emitted(Objects.requireNonNull(toSession), Objects.requireNonNull(event)));
+    }
+
+    @Override
+    public void publishChange(Bytes command, Bytes reply) {
+        calls.checkWrite("a change was published");
+        published.add(new Change(Objects.requireNonNull(command), Objects.requireNonNull(reply)));
+    }
+
+    boolean hasPublished() {
+        return !published.isEmpty();
+    }
+
+    /** How many events are held. */
+    int events() {
+        return emitted.size();
+    }
+
+    void dropAfter(int events) {
+        emitted.subList(events, emitted.size()).clear();
+    }
+
+    /** The call has succeeded. */
+    void deliver(ChangeRecorder changes) {
+        if (hasPublished()) {
+            published.forEach(change -> changes.add(change.command(), change.reply()));
+            published.clear();
+        }
+        if (!emitted.isEmpty()) {
+            emitted.forEach(e -> sessions.emit(e.session(), e.event()));
+            emitted.clear();
+        }
+    }
+
+    /** The call has failed. */
+    void drop() {
+        published.clear();
+        emitted.clear();
+    }
+}

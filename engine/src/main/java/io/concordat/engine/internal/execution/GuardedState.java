@@ -1,0 +1,46 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.KeyedState;
+import io.concordat.api.View;
+import io.concordat.bytes.Bytes;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keyed state as a state machine gets it.
+ *
+ * @param takesWrite asked before each write: false to skip it. It throws to refuse the write
+ */
+record GuardedState(KeyedState state, BooleanSupplier takesWrite) implements KeyedState {
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        return state.get(key);
+    }
+
+    @Override
+    public void scan(Bytes prefix, Bytes from, Visitor visitor) {
+        state.scan(prefix, from, visitor);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        if (takesWrite.getAsBoolean()) {
+            state.put(key, value);
+        }
+    }
+
+    @Override
+    public boolean remove(Bytes key) {
+        return takesWrite.getAsBoolean() && state.remove(key);
+    }
+
+    @Override
+    public View freeze() {
+        return state.freeze();
+    }
+
+    @Override
+    public KeyedState scoped(Bytes prefix) {
+        return new GuardedState(state.scoped(prefix), takesWrite);
+    }
+}

@@ -1,0 +1,163 @@
+package io.concordat.engine.internal.execution;
+
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Every call into a state machine passes through here, one at a time. What it throws becomes a {@link MachineFailure},
+ * and an interrupt flag that it sets is cleared. Other threads can see which call runs, and can cancel it.
+ */
+public final class MachineCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineCalls.class);
+    private static final int MAX_PLACES = 1_000;
+    private static final int POLLS = 1_000;
+    private static final long POLL_NANOS = 1_000_000;
+
+    private final String group;
+    private final TreeMap<String, Long> failures = new TreeMap<>();
+    private long begun;
+    private volatile @Nullable Call running;
+    private volatile boolean cancelled;
+
+    /** One call; {@code number} tells it from earlier ones. */
+    public record Call(long number, String method, Thread thread, boolean mayWrite) {}
+
+    public MachineCalls(String group) {
+        this.group = group;
+    }
+
+    /** Makes a call that must change nothing. */
+    <T> T reading(String method, Callable<T> code) {
+        return run(method, false, code);
+    }
+
+    /** Makes a call that may write the state and emit events. */
+    <T> T writing(String method, Callable<T> code) {
+        return run(method, true, code);
+    }
+
+    private <T> T run(String method, boolean mayWrite, Callable<T> code) {
+        boolean interrupted = Thread.interrupted();
+        running = new Call(++begun, method, Thread.currentThread(), mayWrite);
+        try {
+            checkNotCancelled();
+            T result = code.call();
+            checkNotCancelled();
+            if (result == null) {
+                throw new NullPointerException("it must answer, not return null");
+            }
+            return result;
+        } catch (Throwable e) {
+            checkNotCancelled();
+            throw new MachineFailure(group, method, e);
+        } finally {
+            end(interrupted);
+        }
+    }
+
+    /** The outcome of an interrupted call exists on this replica only, so no client may get it. */
+    private void checkNotCancelled() {
+        if (cancelled) {
+            throw new CancellationException("the replica has stopped");
+        }
+    }
+
+    /** The thread may serve files and sockets next, which an interrupt would close. */
+    private synchronized void end(boolean interruptedBefore) {
+        running = null;
+        if (interruptedBefore) {
+            Thread.currentThread().interrupt();
+        } else {
+            Thread.interrupted();
+        }
+    }
+
+    /** The running call is about to write a file, which an interrupt would close. It counts as a new call now. */
+    synchronized void progressed() {
+        checkNotCancelled();
+        Thread.interrupted();
+        Call call = running;
+        if (call != null) {
+            running = new Call(++begun, call.method(), call.thread(), call.mayWrite());
+        }
+    }
+
+    /** Any thread. */
+    public @Nullable Call running() {
+        return running;
+    }
+
+    /** Interrupts the running call. It and all later ones end with a {@link CancellationException}. Any thread. */
+    public synchronized void cancel() {
+        cancelled = true;
+        Call call = running;
+        if (call != null) {
+            call.thread().interrupt();
+        }
+    }
+
+    /** Throws unless the current thread works for a call that may write. */
+    void checkWrite(String what) {
+        Call call = running;
+        boolean inCall = call != null && (call.thread().equals(Thread.currentThread()) || waitsForThisThread(call));
+        if (call == null || !inCall || !call.mayWrite()) {
+            String where = call != null && inCall
+                    ? "in " + call.method()
+                    : "on thread " + Thread.currentThread().getName();
+            throw new IllegalStateException(what + " outside a command, " + where
+                    + ": replicas would differ. Only apply, expire and sessionEnded may do that; submit a command");
+        }
+    }
+
+    /**
+     * A call may hand its work to another thread and wait for it; stored logs may hold such commands. A background
+     * thread looks the same at first, but the call ends without it.
+     */
+    private boolean waitsForThisThread(Call call) {
+        for (int i = 0; i < POLLS && call.equals(running) && !waits(call.thread()); i++) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return call.equals(running);
+    }
+
+    private static boolean waits(Thread thread) {
+        Thread.State state = thread.getState();
+        if (state != Thread.State.TIMED_WAITING) {
+            return state != Thread.State.RUNNABLE;
+        }
+        StackTraceElement[] stack = thread.getStackTrace();
+        String method = stack.length == 0 ? "" : stack[0].getMethodName();
+        return method.startsWith("wait") || LockSupport.getBlocker(thread) != null;
+    }
+
+    /** A client can repeat a failing call: each place in the code is logged at the 1st, 2nd, 4th, 8th … failure. */
+    void report(MachineFailure failure, long index, String consequence) {
+        long times = count(failure.place());
+        if (Long.bitCount(times) == 1) {
+            LOG.warn(
+                    "At index {} {} (the same as {} times before). {} Correct the state machine.",
+                    index,
+                    failure.getMessage(),
+                    times - 1,
+                    consequence,
+                    failure.getCause());
+        }
+    }
+
+    /** Logs a mistake that is no exception, once. */
+    void warn(String mistake) {
+        if (count(mistake) == 1) {
+            LOG.warn("group {}: {}", group, mistake);
+        }
+    }
+
+    private long count(String place) {
+        boolean room = failures.size() < MAX_PLACES || failures.containsKey(place);
+        return failures.merge(room ? place : "", 1L, Long::sum);
+    }
+}

@@ -1,0 +1,49 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+
+/** A call into a state machine has thrown. Unlike what it threw, this exception can always be printed. */
+public final class MachineFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final Throwable thrown;
+    private final String place;
+
+    MachineFailure(String group, String method, Throwable thrown) {
+        this(group, method, thrown, Thrown.printable(thrown));
+    }
+
+    private MachineFailure(String group, String method, Throwable thrown, Throwable printable) {
+        super(
+                "the state machine of group " + group + " failed in " + method + ": " + Thrown.describe(thrown),
+                printable,
+                true,
+                false);
+        this.thrown = thrown;
+        StackTraceElement[] trace = printable.getStackTrace();
+        this.place = method + " " + thrown.getClass().getName() + (trace.length == 0 ? "" : " " + trace[0]);
+    }
+
+    String thrownText() {
+        return Thrown.describe(thrown);
+    }
+
+    /** Equal for failures at the same place in the code. */
+    String place() {
+        return place;
+    }
+
+    /** An error of this JVM must not become a result: other replicas may have another one. The replica stops. */
+    void rethrowIfLocal() {
+        if (thrown instanceof Error error && Thrown.isLocal(error)) {
+            throw error;
+        }
+    }
+
+    /** For a failure while a node starts. */
+    public StartRefused refusal() {
+        ErrorCode code = thrown instanceof IllegalArgumentException ? ErrorCode.USAGE : ErrorCode.INTERNAL;
+        return new StartRefused(code, String.valueOf(getMessage()), Thrown.printable(thrown));
+    }
+}

@@ -1,0 +1,109 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.state.FrozenState;
+import io.concordat.engine.internal.state.MerkleState;
+
+/**
+ * Opens state machines, and decides what becomes of their writes in {@code open}. Writes are kept where all replicas
+ * open a machine at the same point of the log. They are dropped where one replica does so alone.
+ */
+final class MachineOpener {
+    private static final Bytes SCOPE = Bytes.wrap(new byte[] {1});
+    private static final int ATTEMPTS = 3;
+    private static final int SPARE_WRITES = 1_000;
+
+    private final MachineSource source;
+    private final MachineCalls calls;
+    private final MerkleState state;
+    private long writes;
+    private boolean skipping;
+    private long mostWrites;
+
+    MachineOpener(MachineSource source, MerkleState state) {
+        this.source = source;
+        this.calls = source.calls();
+        this.state = state;
+    }
+
+    /** Throws {@link MachineFailure}, and then leaves the state unchanged. */
+    StateMachine open(boolean keepWrites) {
+        return open(source.create(), keepWrites);
+    }
+
+    /**
+     * Replaces a machine whose writes were rolled back. If no machine opens, {@code used} continues: the cause is
+     * usually in the state, so stopping would stop all replicas, and again at each start.
+     */
+    StateMachine replace(StateMachine used, boolean keepWrites, long index) {
+        boolean supplied = false;
+        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+            try {
+                // Without a working supplier, the machine is treated like one that was passed as an object.
+                StateMachine next = attempt < ATTEMPTS || supplied ? source.create() : used;
+                supplied = true;
+                return open(next, keepWrites);
+            } catch (MachineFailure e) {
+                e.rethrowIfLocal();
+                calls.report(e, index, "If no new machine opens, the old one continues, and a restart may fail.");
+            }
+        }
+        return used;
+    }
+
+    private StateMachine open(StateMachine machine, boolean keepWrites) {
+        FrozenState before = state.freeze();
+        writes = 0;
+        call(machine, before);
+        if (keepWrites || writes == 0 || !state.revertTo(before)) {
+            return machine;
+        }
+        calls.warn("open() has written to a restored state. The writes are dropped, because other replicas do not"
+                + " make them. To add values to an existing group, submit a command or change version().");
+        try {
+            return openSkippingWrites(before);
+        } catch (MachineFailure e) {
+            e.rethrowIfLocal();
+            // This machine has to read what it writes.
+            StateMachine last = source.create();
+            call(last, before);
+            state.revertTo(before);
+            return last;
+        }
+    }
+
+    /** What a machine derives from the state, such as an index, must not contain the dropped writes. */
+    private StateMachine openSkippingWrites(FrozenState before) {
+        StateMachine machine = source.create();
+        mostWrites = 2 * writes + SPARE_WRITES;
+        skipping = true;
+        try {
+            call(machine, before);
+            return machine;
+        } finally {
+            skipping = false;
+        }
+    }
+
+    private void call(StateMachine machine, FrozenState before) {
+        try {
+            calls.writing("open", () -> {
+                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite));
+                return true;
+            });
+        } catch (MachineFailure e) {
+            state.revertTo(before);
+            throw e;
+        }
+    }
+
+    private boolean takesWrite() {
+        calls.checkWrite("state was written");
+        writes++;
+        if (skipping && writes > mostWrites) {
+            throw new IllegalStateException("open() repeats a write until it sees the effect");
+        }
+        return !skipping;
+    }
+}

@@ -1,0 +1,35 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.StateMachine;
+import java.util.function.Supplier;
+
+/**
+ * Where the machines of a group come from, and how they are called.
+ *
+ * @param newRules whether the rules of execution, such as the machine's version, have changed at the state that is
+ *     opened. All members open a machine at that point, so it may write in {@code open}
+ */
+public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls, boolean newRules) {
+    private static final int MAX_VERSION = 64 << 10;
+
+    /** For a state outside a running replica. */
+    public MachineSource(Supplier<StateMachine> machines) {
+        this(machines, new MachineCalls("(unnamed)"), false);
+    }
+
+    /** Throws {@link MachineFailure} if there is no machine or no version. */
+    public static String version(String group, Supplier<StateMachine> machines) {
+        MachineCalls calls = new MachineCalls(group);
+        StateMachine machine = new MachineSource(machines, calls, false).create();
+        String version = calls.reading("version", machine::version);
+        if (version.length() > MAX_VERSION) {
+            String why = "it has " + version.length() + " characters; at most " + MAX_VERSION + " are allowed";
+            throw new MachineFailure(group, "version", new IllegalArgumentException(why));
+        }
+        return version;
+    }
+
+    StateMachine create() {
+        return calls.reading("its supplier", machines::get);
+    }
+}

@@ -1,0 +1,156 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.LogStart;
+import io.concordat.protocol.LogWrite.RecordKey;
+import io.concordat.protocol.LogWrite.RecordKind;
+import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.SnapshotMark;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Entries are executed again only under the rules of their first execution. Other rules are adopted when the state
+ * holds every entry whose result depends on them. Entries up to then are removed from the log, so that members that
+ * lack them get the state instead.
+ */
+final class RulesCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(RulesCheck.class);
+    private static final int READ_BYTES = 1 << 20;
+    private static final Set<Bundle.Kind> EXECUTE = Set.of(Bundle.Kind.COMMANDS, Bundle.Kind.OPEN);
+    private static final Set<Bundle.Kind> CHANGE_SESSIONS =
+            EnumSet.complementOf(EnumSet.of(Bundle.Kind.KEEP_ALIVE, Bundle.Kind.QUERY));
+    private static final String PROCEDURE = "Put the old values back and start all nodes. Then stop the clients, run"
+            + " `concordat snapshot save --all`, stop the nodes, change the values and start them again."
+            + " If the others already run with the new values, empty this node's data directory instead";
+
+    private final OpenedLog log;
+    private final @Nullable SnapshotMark restored;
+    private final long executed;
+
+    /** {@code loaded}: the state from which execution continues, null for the first entry. */
+    RulesCheck(OpenedLog log, @Nullable LoadedSnapshot loaded) {
+        this.log = log;
+        this.restored = loaded == null ? null : loaded.manifest().mark();
+        this.executed = restored == null ? 0 : restored.index();
+    }
+
+    /**
+     * Returns whether the log has a new beginning; then log and snapshot must be opened again.
+     *
+     * @param state opens the group as it was when execution continues
+     * @throws StorageException WRONG_CONFIGURATION when commands would be executed under other rules than before
+     */
+    boolean adopt(ExecutionRules rules, long genesisEpoch, Supplier<GroupMachine> state) throws StorageException {
+        List<RecordOp.Put> found = log.log().records(RecordKind.EXECUTION_RULES, 0, 0, READ_BYTES);
+        if (found.isEmpty()) {
+            log.log().write(List.of(record(rules, 0)));
+            return false;
+        }
+        ExecutionRules before;
+        long since;
+        try {
+            ByteReader in = new ByteReader(found.get(0).payload());
+            since = in.u64();
+            before = ExecutionRules.decode(in.raw(in.remaining()));
+        } catch (MalformedException e) {
+            throw new StorageException(
+                    ErrorCode.STORAGE_FAILED, "the record of the execution rules: " + e.getMessage(), e);
+        }
+        if (executed < since) {
+            throw refused("entries up to " + since + " were executed under other settings, and the snapshot at " + since
+                    + " is damaged. Empty this node's data directory: the other nodes fill it again");
+        }
+        if (before.equals(rules)) {
+            return false;
+        }
+        long entry = firstThatDepends(before, rules, state.get());
+        if (entry > 0 || (restored != null && !restored.equals(log.snapshot()))) {
+            throw refused("entries from " + Math.max(entry, executed + 1)
+                    + " on would be executed again under other rules than before (" + before.changeTo(rules)
+                    + "), and this replica would differ from the others. " + PROCEDURE);
+        }
+        LOG.info("After entry {} other rules apply: {}", executed, before.changeTo(rules));
+        log.log().write(beginning(rules, genesisEpoch));
+        return true;
+    }
+
+    /** Whether the present rules were adopted at the state from which execution continues. */
+    boolean changedAtSnapshot() throws StorageException {
+        List<RecordOp.Put> found = log.log().records(RecordKind.EXECUTION_RULES, 0, 0, READ_BYTES);
+        return !found.isEmpty() && found.get(0).payload().u64(0) == executed;
+    }
+
+    private static StorageException refused(String why) {
+        return new StorageException(ErrorCode.WRONG_CONFIGURATION, why);
+    }
+
+    /**
+     * The first entry after {@code state} whose result may depend on the rules, 0 for none. The end of a session
+     * depends on the version of the state machine, and on the limits if more sessions have ended than the state
+     * keeps: then it removes the oldest.
+     */
+    private long firstThatDepends(ExecutionRules before, ExecutionRules rules, GroupMachine state)
+            throws StorageException {
+        boolean keepsAll = state.sessions() <= Math.min(before.sessions(), rules.sessions());
+        return keepsAll && before.endsSessionsLike(rules)
+                ? first(EXECUTE, state.nextTimer())
+                : first(CHANGE_SESSIONS, state.nextDeadline());
+    }
+
+    /** The first entry after the state with a bundle of these kinds, or of that cluster time or later. */
+    private long first(Set<Bundle.Kind> kinds, long time) throws StorageException {
+        long next = executed + 1;
+        while (next <= log.tail().index()) {
+            List<LogEntry> entries = log.log().read(next, log.tail().index(), READ_BYTES);
+            for (LogEntry entry : entries) {
+                boolean neutral = entry.batch().proposedNanos() < time
+                        && entry.batch().bundles().stream().noneMatch(b -> kinds.contains(b.kind()));
+                if (!neutral) {
+                    return entry.index();
+                }
+            }
+            next = entries.isEmpty()
+                    ? Long.MAX_VALUE
+                    : entries.get(entries.size() - 1).index() + 1;
+        }
+        return 0;
+    }
+
+    private List<RecordOp> beginning(ExecutionRules rules, long genesisEpoch) {
+        List<RecordOp> ops = new ArrayList<>(List.of(record(rules, executed)));
+        SnapshotMark state = restored;
+        if (state != null) {
+            ops.add(new LogStart(state.id().position(), state.membership(), genesisEpoch, state).toRecord());
+            for (RecordKind kind : List.of(RecordKind.BATCH, RecordKind.CERTIFICATE, RecordKind.BODY)) {
+                ops.add(new RecordOp.Delete(kind, log.firstIndex(), executed + 1));
+            }
+        }
+        return ops;
+    }
+
+    private static RecordOp.Put record(ExecutionRules rules, long since) {
+        return new RecordOp.Put(
+                new RecordKey(RecordKind.EXECUTION_RULES, 0),
+                0,
+                Hash.ZERO,
+                new ByteWriter(512).u64(since).raw(rules.encode()).toBytes());
+    }
+}

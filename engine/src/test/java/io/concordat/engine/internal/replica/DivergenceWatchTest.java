@@ -1,0 +1,140 @@
+package io.concordat.engine.internal.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Condition;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.snapshot.SnapshotMessage.Absent;
+import io.concordat.engine.internal.state.MerkleState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which members report differing states. Each letter is the state of one member; "!" marks one that is not ready. */
+class DivergenceWatchTest {
+    private final List<DivergenceWatch> members = new ArrayList<>();
+    private final List<Conditions> conditions = new ArrayList<>();
+
+    private void group(int size, boolean byzantine) {
+        IntStream.range(0, size).forEach(self -> {
+            List<Integer> peers =
+                    IntStream.range(0, size).filter(n -> n != self).boxed().toList();
+            conditions.add(new Conditions());
+            members.add(new DivergenceWatch("g", peers, byzantine, conditions.get(self)));
+        });
+    }
+
+    /** "-" for a member that does not reach this index. */
+    private void executed(long index, String states) {
+        for (int i = 0; i < states.length(); i++) {
+            if (states.charAt(i) != '-') {
+                members.get(i).keyed.own(index, index * 1_000 + states.charAt(i));
+            }
+        }
+    }
+
+    private String after(int rounds) {
+        for (int i = 0; i < rounds * members.size(); i++) {
+            int from = i % members.size();
+            members.get(from).round((to, own) -> members.get(to).received(from, Fingerprint.in(own.toMessage())));
+        }
+        return conditions.stream()
+                .map(c -> c.holds(Condition.STATES_DIFFER) ? "!" : ".")
+                .collect(Collectors.joining());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, aaa, ...",
+        "false, aab, ..!",
+        "false, abc, !!!",
+        "false, ab-, !!.",
+        "false, ab, !!",
+        "false, aaabb, ...!!",
+        "true, aaab, ...!",
+        "true, aa-b, ...!",
+        "true, aabb, !!!!",
+        "true, abcd, !!!!",
+        "true, aaaaabc, .....!!"
+    })
+    void anIdleGroupFindsTheMembersInDoubtAndClearsThemWhenTheyAgree(boolean byzantine, String states, String unready) {
+        group(states.length(), byzantine);
+        executed(1, "a".repeat(states.length()));
+        assertThat(after(2)).doesNotContain("!");
+        executed(2, states);
+        assertThat(after(5)).isEqualTo(unready);
+        executed(3, "a".repeat(states.length()));
+        assertThat(after(2)).doesNotContain("!");
+    }
+
+    @Test
+    void aMemberThatStaysFarBehindIsComparedAtEqualIndexesOnly() {
+        group(3, false);
+        for (int index = 1; index <= 20_000; index++) {
+            executed(index + 3_000, "aa-");
+            executed(index, index <= 10_000 ? "--a" : "--b");
+            if (index % 700 == 0) {
+                assertThat(after(1)).startsWith(index <= 10_000 ? "..." : "..");
+            }
+        }
+        assertThat(after(1)).isEqualTo("..!");
+    }
+
+    @Test
+    void whateverOneByzantinePeerClaimsItNeitherRaisesNorHidesAnAlarm() {
+        group(4, true);
+        Random random = new Random(1);
+        for (int index = 1; index <= 200; index++) {
+            executed(index, index <= 100 ? "aaa-" : "aab-");
+            for (DivergenceWatch member : members) {
+                long at = random.nextBoolean() ? index : random.nextLong(1, Long.MAX_VALUE);
+                long value = index <= 100 ? random.nextLong() : index * 1_000L + 'b';
+                member.received(3, new Fingerprint(random.nextInt(2), at, value));
+            }
+            assertThat(after(2)).matches(index <= 100 ? "[.]+" : "..!.");
+        }
+    }
+
+    @Test
+    void aMemberThatSamplesItsStructureRarelyStillFindsItsDifference() {
+        group(3, false);
+        for (int index = 1; index <= 7; index++) {
+            members.get(0).structure.own(index, 1);
+            members.get(1).structure.own(index, 1);
+        }
+        members.get(2).structure.own(4, 2);
+        assertThat(after(5)).isEqualTo("..!");
+    }
+
+    @Test
+    void anAnswerAboutASnapshotIsNoFingerprint() {
+        assertThat(Fingerprint.in(new Absent(1, Hash.of(Bytes.EMPTY), 0))).isNull();
+    }
+
+    @Test
+    void theFingerprintFollowsTheContentWhateverItsHistory() {
+        Random random = new Random(2);
+        MerkleState state = new MerkleState();
+        for (int i = 0; i < 20_000; i++) {
+            state.mark();
+            state.put(Bytes.utf8("k" + random.nextInt(20_000)), Bytes.utf8("v" + i));
+            state.remove(Bytes.utf8("k" + random.nextInt(20_000)));
+            state.undoAfter(random.nextInt(5));
+        }
+        MerkleState copy = new MerkleState();
+        state.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {
+            copy.put(key, value);
+            return true;
+        });
+        assertThat(copy.fingerprint()).isEqualTo(state.fingerprint());
+        state.put(Bytes.utf8("ab"), Bytes.utf8("c"));
+        copy.put(Bytes.utf8("a"), Bytes.utf8("bc"));
+        assertThat(copy.fingerprint()).isNotEqualTo(state.fingerprint());
+    }
+}
