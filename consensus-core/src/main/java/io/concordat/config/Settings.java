@@ -1,5 +1,7 @@
 package io.concordat.config;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
@@ -50,7 +52,7 @@ public record Settings(SortedMap<String, String> values) {
     }
 
     public boolean flag(String key, boolean otherwise) {
-        return switch (text(key, Boolean.toString(otherwise))) {
+        return switch (text(key, Boolean.toString(otherwise)).strip().toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
             default -> throw new IllegalArgumentException(key + " is true or false, not " + values.get(key));
@@ -59,51 +61,72 @@ public record Settings(SortedMap<String, String> values) {
 
     /** Durations as {@code 500ms}, {@code 30s}; bytes as {@code 64MiB}. */
     public static final class Units {
-        private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18})\\s*([A-Za-z]*)");
+        private static final Pattern QUANTITY =
+                Pattern.compile("(\\d{1,19}(?:\\.\\d{1,18})?|\\.\\d{1,18})\\s*(\\p{L}*)\\s*");
+        private static final Pattern SIZE_UNIT = Pattern.compile("([kmgt])(|i|ib|b)");
+        private static final String DURATION = "a duration such as 500ms, 30s or 5m";
+        private static final String SIZE = "a size such as 64MiB";
 
         private Units() {}
 
-        /** Units ns, us, ms, s, m, h. A number without a unit is rejected, because it is ambiguous. */
+        /**
+         * Units ns, us, ms, s, m, h, d, or their names; also {@code 1.5s} and {@code 1m30s}. A number other than 0
+         * without a unit is rejected, because it is ambiguous.
+         */
         public static long durationNanos(String text) {
-            Matcher m = match(text, "a duration such as 500ms, 30s or 5m");
-            long factor =
-                    switch (m.group(2)) {
-                        case "ns" -> 1;
-                        case "us" -> 1_000;
-                        case "ms" -> 1_000_000;
-                        case "s" -> 1_000_000_000;
-                        case "m" -> 60_000_000_000L;
-                        case "h" -> 3_600_000_000_000L;
-                        default -> throw bad(text, "a duration such as 500ms, 30s or 5m");
-                    };
-            return scaled(text, m, factor);
-        }
-
-        /** Units B (or none), KiB, MiB, GiB. */
-        public static long bytes(String text) {
-            Matcher m = match(text, "a size such as 64MiB");
-            long factor =
-                    switch (m.group(2).toLowerCase(Locale.ROOT)) {
-                        case "", "b" -> 1;
-                        case "kib" -> 1 << 10;
-                        case "mib" -> 1 << 20;
-                        case "gib" -> 1 << 30;
-                        default -> throw bad(text, "a size such as 64MiB");
-                    };
-            return scaled(text, m, factor);
-        }
-
-        private static Matcher match(String text, String expected) {
-            Matcher m = QUANTITY.matcher(text.strip());
-            if (!m.matches()) {
-                throw bad(text, expected);
+            String all = text.strip();
+            if (all.equals("0")) {
+                return 0;
             }
-            return m;
+            Matcher part = QUANTITY.matcher(all);
+            BigDecimal sum = BigDecimal.ZERO;
+            int at = 0;
+            do {
+                // M may mean months.
+                if (!part.region(at, all.length()).lookingAt() || part.group(2).equals("M")) {
+                    throw bad(text, DURATION);
+                }
+                long factor =
+                        switch (part.group(2).toLowerCase(Locale.ROOT)) {
+                            case "ns" -> 1;
+                            case "us", "µs", "μs" -> 1_000;
+                            case "ms", "msec", "millis", "millisecond", "milliseconds" -> 1_000_000;
+                            case "s", "sec", "secs", "second", "seconds" -> 1_000_000_000;
+                            case "m", "min", "mins", "minute", "minutes" -> 60_000_000_000L;
+                            case "h", "hr", "hrs", "hour", "hours" -> 3_600_000_000_000L;
+                            case "d", "day", "days" -> 86_400_000_000_000L;
+                            default -> throw bad(text, DURATION);
+                        };
+                sum = sum.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(factor)));
+                at = part.end();
+            } while (at < all.length());
+            return whole(text, sum);
         }
 
-        private static long scaled(String text, Matcher m, long factor) {
+        /**
+         * Units B (or none), KiB, MiB, GiB, TiB, in any case; also {@code 1.5GiB}. {@code 1g} and {@code 1Gi} are one
+         * GiB, as for the JVM and Kubernetes. kB, MB, GB and TB are powers of 1000.
+         */
+        public static long bytes(String text) {
+            Matcher size = QUANTITY.matcher(text.strip().toLowerCase(Locale.ROOT));
+            if (!size.matches()) {
+                throw bad(text, SIZE);
+            }
+            BigDecimal number = new BigDecimal(size.group(1));
+            if (size.group(2).matches("b?") && number.scale() == 0) {
+                return whole(text, number);
+            }
+            Matcher unit = SIZE_UNIT.matcher(size.group(2));
+            if (!unit.matches()) {
+                throw bad(text, SIZE);
+            }
+            BigDecimal base = BigDecimal.valueOf(unit.group(2).equals("b") ? 1000 : 1024);
+            return whole(text, number.multiply(base.pow("kmgt".indexOf(unit.group(1)) + 1)));
+        }
+
+        private static long whole(String text, BigDecimal value) {
             try {
-                return Math.multiplyExact(Long.parseLong(m.group(1)), factor);
+                return value.setScale(0, RoundingMode.UP).longValueExact();
             } catch (ArithmeticException e) {
                 throw new IllegalArgumentException(text + " is too large", e);
             }

@@ -8,11 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Files that only their owner may read, where the file system has owners. */
+/** Files that not every user may read, where the file system has owners. */
 public final class SecretFile {
+    /** For platforms that mount secrets with mode 0444 or 0644. */
+    private static final String ALLOW_READABLE = "CONCORDAT_ALLOW_READABLE_KEYS";
+
     private SecretFile() {}
 
     /** Creates a file of mode 0600, synced; refuses to overwrite one. */
@@ -32,12 +36,18 @@ public final class SecretFile {
         }
     }
 
-    /** Throws {@link IOException} when others than its owner may read {@code file}. */
+    /**
+     * Throws {@link IOException} when every user may read or write {@code file}. Its group may: container platforms
+     * mount secrets as root's, and give access by the group. Follows links.
+     */
     public static void check(Path file) throws IOException {
-        if (hasOwners(file)
-                && Files.getPosixFilePermissions(file).stream()
-                        .anyMatch(p -> !p.name().startsWith("OWNER_"))) {
-            throw new IOException(file + " may be read by others than its owner; set its mode to 0600");
+        Set<PosixFilePermission> mode = hasOwners(file) ? Files.getPosixFilePermissions(file) : Set.of();
+        if (mode.contains(PosixFilePermission.OTHERS_WRITE)) {
+            throw new IOException(file + " may be written by every user; set its mode to 0600 or 0440");
+        }
+        if (mode.contains(PosixFilePermission.OTHERS_READ) && !Boolean.parseBoolean(System.getenv(ALLOW_READABLE))) {
+            throw new IOException(file + " may be read by every user; set its mode to 0600 or 0440, or set "
+                    + ALLOW_READABLE + "=true in a container that has no other users");
         }
     }
 

@@ -148,7 +148,7 @@ class IdentityTest {
         assertThat(key.toString()).doesNotContain(key.seed().toHex());
         assertThatThrownBy(() -> key.write(file)).isInstanceOf(IOException.class);
 
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(() -> Ed25519Key.read(file)).hasMessageContaining("0600");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         String text = Files.readString(file);

@@ -10,12 +10,14 @@ import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
+import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
 import io.concordat.remote.Protocols;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
+import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  * Makes a cluster's directory: cluster.toml, two clients, and a self-contained directory per node. Everything is
  * checked before the first file is written.
  *
- * @param hosts one for all nodes, or one per node
+ * @param hosts one for all nodes, or one per node; {@code HOST:PORT} has its own base port
  * @param settings keys of either file, as {@code --set} gives them
  */
 public record ClusterInit(
@@ -43,18 +45,22 @@ public record ClusterInit(
         boolean insecure) {
     private static final int PORTS_PER_NODE = 10;
 
+    public ClusterInit {
+        protocol = ClusterFile.protocolName(protocol);
+    }
+
     /** Throws {@link ConfigRefused} when an option is wrong; then nothing was written. */
     public ClusterFile write() throws IOException {
         check();
+        List<HostAddress> addresses = addresses();
         SecureRandom random = new SecureRandom();
         List<Ed25519Key> keys = new ArrayList<>();
         List<NodeEntry> entries = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
             Ed25519Key key = Ed25519Key.generate(random);
             keys.add(key);
-            int port = hosts.size() == 1 ? basePort + PORTS_PER_NODE * (node - 1) : basePort;
-            String host = hosts.size() == 1 ? hosts.get(0) : hosts.get(node - 1);
-            entries.add(new NodeEntry(node, host, port, port + 1, key.publicKey()));
+            HostAddress at = addresses.get(node - 1);
+            entries.add(new NodeEntry(node, at.host(), at.port(), at.port() + 1, key.publicKey()));
         }
         ClientFile client = new ClientFile(Ed25519Key.generate(random), false);
         ClientFile admin = new ClientFile(Ed25519Key.generate(random), true);
@@ -83,8 +89,31 @@ public record ClusterInit(
                 groups,
                 Settings.of(agreed));
         StateMachines.services(services, cluster.settings());
+        ConfigKeys.limits(cluster.settings());
         writeAll(cluster, keys, programs, client, admin);
         return cluster;
+    }
+
+    private List<HostAddress> addresses() {
+        int ports = Settings.of(settingsOf(ConfigKey.Scope.NODE)).flag("http.enabled", false) ? 3 : 2;
+        List<HostAddress> all = new ArrayList<>();
+        for (int i = 0; i < nodes; i++) {
+            HostAddress named = HostAddress.parse(hosts.get(hosts.size() == 1 ? 0 : i), basePort);
+            int port = named.port() + (hosts.size() == 1 ? PORTS_PER_NODE * i : 0);
+            HostAddress address = new HostAddress(named.host(), port);
+            if (port < 1 || port + ports - 1 > 65_535) {
+                throw ConfigRefused.usage(address + " leaves no room for " + ports + " ports", "ports from 1 to 65535");
+            }
+            for (HostAddress other : all) {
+                if (other.host().equalsIgnoreCase(address.host()) && Math.abs(other.port() - port) < ports) {
+                    throw ConfigRefused.usage(
+                            "the nodes at " + other + " and " + address + " would share a port; each uses " + ports,
+                            "one host for all nodes, different hosts, or HOST:PORT with ports 10 apart");
+                }
+            }
+            all.add(address);
+        }
+        return all;
     }
 
     private static List<GroupEntry> groups(List<String> services, String names) {
@@ -125,7 +154,7 @@ public record ClusterInit(
         sync(directory.resolve(ClusterFile.NAME));
     }
 
-    /** Throws {@link ConfigRefused} unless {@code directory} is empty or does not exist. */
+    /** Throws {@link ConfigRefused} unless {@code directory} does not exist, is empty, or holds empty volumes for nodes. */
     public static void requireNew(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
@@ -133,11 +162,23 @@ public record ClusterInit(
         if (!Files.isDirectory(directory)) {
             throw ConfigRefused.usage(directory + " is not a directory", "a new or empty directory");
         }
-        try (Stream<Path> entries = Files.list(directory)) {
-            if (entries.findAny().isPresent()) {
+        for (Path entry : Volume.list(directory)) {
+            if (!isNewHome(entry)) {
                 throw ConfigRefused.usage(directory + " is not empty; nothing was touched", "a new or empty directory");
             }
         }
+    }
+
+    private static boolean isNewHome(Path home) throws IOException {
+        if (!String.valueOf(home.getFileName()).matches("node-\\d+") || !Files.isDirectory(home)) {
+            return false;
+        }
+        Path data = home.resolve(NodeFile.DATA);
+        List<Path> content = Volume.list(home);
+        return content.isEmpty()
+                || (content.equals(List.of(data))
+                        && Files.isDirectory(data)
+                        && Volume.list(data).isEmpty());
     }
 
     private void check() throws IOException {
@@ -155,15 +196,21 @@ public record ClusterInit(
             throw ConfigRefused.usage(
                     "base port " + basePort + " leaves no room", "a port from 1 to " + (65_535 - 10 * nodes));
         }
-        settings.forEach((key, value) -> ConfigKeys.named(key).check(value));
+        for (String key : List.of("listen", "http.listen")) {
+            String address = settingsOf(ConfigKey.Scope.NODE).get(key);
+            if (address != null && HostAddress.parse(address, -1).port() >= 0) {
+                throw ConfigRefused.usage(key + " = '" + address + "' has a port", "a host alone, and --base-port");
+            }
+        }
         Protocols.checkSettings(protocol, Settings.of(settingsOf(ConfigKey.Scope.CLUSTER)));
     }
 
     private TreeMap<String, String> settingsOf(ConfigKey.Scope scope) {
         TreeMap<String, String> found = new TreeMap<>();
         settings.forEach((key, value) -> {
-            if (ConfigKeys.named(key).scope() == scope) {
-                found.put(key, value);
+            ConfigKey known = ConfigKeys.named(key.strip());
+            if (known.scope() == scope) {
+                found.put(known.name(), known.portable(value.strip()));
             }
         });
         if (insecure && scope == ConfigKey.Scope.CLUSTER) {
@@ -178,10 +225,8 @@ public record ClusterInit(
 
     /** Without this a power cut soon after init may take files from a cluster that has begun to run. */
     private static void sync(Path path) throws IOException {
-        try (Stream<Path> all = Files.walk(path)) {
-            for (Path one : all.toList()) {
-                DurableFiles.sync(one);
-            }
+        for (Path one : Volume.walk(path.toRealPath())) {
+            DurableFiles.sync(one);
         }
     }
 }

@@ -5,22 +5,31 @@ import io.concordat.net.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** One client's secret identity: {@code client.toml} or {@code admin.toml}, readable by its owner alone. */
+/** One client's secret identity: {@code client.toml} or {@code admin.toml}. */
 public record ClientFile(Ed25519Key key, boolean admin) {
     public static final String NAME = "client.toml";
     public static final String ADMIN = "admin.toml";
 
     /** Throws {@link ConfigRefused}, also when others may read the file. */
     public static ClientFile read(Path file) {
-        TomlFile toml = TomlFile.read(file);
+        String text = TomlFile.content(file);
         try {
             SecretFile.check(file);
-            return new ClientFile(
-                    Ed25519Key.parsePem(toml.text("key"), file.toString()),
-                    toml.text("role").equals("admin"));
         } catch (IOException e) {
-            throw ConfigRefused.usage(
-                    String.valueOf(e.getMessage()), "a file of mode 0600 with an Ed25519 key in PEM PKCS#8");
+            throw ConfigRefused.usage(FileErrors.describe(e), "a file of mode 0600 or 0440");
+        }
+        return parse(text, file.toString());
+    }
+
+    /** Reads the content of such a file. Throws {@link ConfigRefused}, which names {@code origin} and never the key. */
+    public static ClientFile parse(String text, String origin) {
+        TomlFile toml = TomlFile.parse(text, origin, true);
+        try {
+            return new ClientFile(
+                    Ed25519Key.parsePem(toml.text("key"), origin),
+                    toml.text("role").equalsIgnoreCase("admin"));
+        } catch (IOException e) {
+            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "an Ed25519 key in PEM PKCS#8");
         }
     }
 

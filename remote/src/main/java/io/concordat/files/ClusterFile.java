@@ -9,7 +9,10 @@ import io.concordat.config.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -30,7 +33,8 @@ public record ClusterFile(
         Settings settings) {
     public static final String NAME = "cluster.toml";
     private static final int LONGEST_SHOWN = 24;
-    private static final List<String> PLAIN = List.of("id", "protocol", "member", "clients", "admins", "group");
+    private static final List<String> PLAIN =
+            List.of("id", "protocol", "member", "clients", "admins", "group", "settings");
 
     /** One node: its addresses, and the key that signs its messages. */
     public record NodeEntry(int node, String host, int peerPort, int clientPort, Bytes publicKey) {}
@@ -47,46 +51,71 @@ public record ClusterFile(
 
     /** Throws {@link ConfigRefused}. */
     public static ClusterFile read(Path file) {
-        TomlFile toml = TomlFile.read(file);
+        return parse(TomlFile.content(file), file.toString());
+    }
+
+    /** Reads the content of such a file. Throws {@link ConfigRefused}, which names {@code origin}. */
+    public static ClusterFile parse(String text, String origin) {
+        TomlFile toml = TomlFile.parse(text, origin, false);
         SortedMap<String, String> settings = toml.flattened("settings", List.of());
         ConfigKeys.check(settings, ConfigKey.Scope.CLUSTER, NAME);
         for (String key : List.of("protocol", "services", "groups")) {
             if (settings.containsKey(key)) {
                 throw ConfigRefused.usage(
-                        file + ": " + key + " has no effect under [settings]",
+                        origin + ": " + key + " has no effect under [settings]",
                         "protocol at the top of the file, services and further groups under [[group]]");
             }
         }
-        SortedMap<String, String> others = toml.flattened("", PLAIN);
-        others.keySet().stream()
-                .filter(k -> !k.startsWith("settings."))
-                .findFirst()
-                .ifPresent(key -> {
-                    throw ConfigRefused.usage(
-                            file + ": nothing is called '" + key + "' here",
-                            "perhaps " + ConfigKeys.nearest(key) + " under [settings]");
-                });
+        settings.replaceAll((key, value) -> ConfigKeys.named(key).portable(value));
+        toml.allowOnly("here", PLAIN);
         List<NodeEntry> nodes = new ArrayList<>();
         for (TomlFile member : toml.tables("member")) {
+            member.allowOnly("in [[member]]", List.of("node", "host", "peer-port", "client-port", "public-key"));
             nodes.add(new NodeEntry(
                     member.number("node"),
-                    member.text("host"),
-                    member.number("peer-port"),
-                    member.number("client-port"),
+                    member.text("host").strip(),
+                    member.port("peer-port"),
+                    member.port("client-port"),
                     member.hex("public-key", 32)));
         }
         List<GroupEntry> groups = new ArrayList<>();
         for (TomlFile group : toml.tables("group")) {
+            group.allowOnly("in [[group]]", List.of("id", "name", "services"));
             groups.add(new GroupEntry(group.number("id"), group.text("name"), group.textList("services")));
         }
+        requireDistinct(
+                origin,
+                "[[member]] with node",
+                nodes.stream().map(NodeEntry::node).toList());
+        requireDistinct(
+                origin, "[[group]] with id", groups.stream().map(GroupEntry::id).toList());
+        requireDistinct(
+                origin,
+                "[[group]] with name",
+                groups.stream().map(GroupEntry::name).toList());
         return new ClusterFile(
                 toml.hex("id", 16),
-                toml.text("protocol"),
+                protocolName(toml.text("protocol")),
                 nodes,
                 toml.hexList("clients", 32),
                 toml.hexList("admins", 32),
                 groups,
                 Settings.of(settings));
+    }
+
+    private static void requireDistinct(String origin, String what, List<?> values) {
+        Set<Object> seen = new HashSet<>();
+        for (Object value : values) {
+            if (!seen.add(value)) {
+                throw ConfigRefused.usage(origin + ": there is a second " + what + " = " + value, "each once");
+            }
+        }
+    }
+
+    /** Accepts {@code Raft} and {@code PBFT}. Names of other protocols stay as they are. */
+    public static String protocolName(String typed) {
+        String name = typed.strip().toLowerCase(Locale.ROOT);
+        return name.equals("raft") || name.equals("pbft") ? name : typed;
     }
 
     public String write() {
@@ -100,19 +129,20 @@ public record ClusterFile(
         out.append("admins = ").append(list(hex(admins))).append('\n');
         for (GroupEntry group : groups) {
             out.append("\n[[group]]\nid = ").append(group.id());
-            out.append("\nname = \"").append(group.name());
-            out.append("\"\nservices = ").append(list(group.services())).append('\n');
+            out.append("\nname = ").append(TomlFile.quoted(group.name()));
+            out.append("\nservices = ").append(list(group.services())).append('\n');
         }
         for (NodeEntry node : nodes) {
             out.append("\n[[member]]\nnode = ").append(node.node());
-            out.append("\nhost = \"").append(node.host());
-            out.append("\"\npeer-port = ").append(node.peerPort());
+            out.append("\nhost = ").append(TomlFile.quoted(node.host()));
+            out.append("\npeer-port = ").append(node.peerPort());
             out.append("\nclient-port = ").append(node.clientPort());
             out.append("\npublic-key = \"").append(node.publicKey().toHex()).append("\"\n");
         }
         out.append("\n# Keys that differ from their defaults; `concordat config docs` lists all.\n[settings]\n");
         settings.values()
-                .forEach((k, v) -> out.append(k).append(" = \"").append(v).append("\"\n"));
+                .forEach((k, v) ->
+                        out.append(k).append(" = ").append(TomlFile.quoted(v)).append('\n'));
         return out.toString();
     }
 
@@ -121,7 +151,7 @@ public record ClusterFile(
     }
 
     private static String list(List<String> values) {
-        return values.stream().map(v -> '"' + v + '"').collect(Collectors.joining(", ", "[", "]"));
+        return values.stream().map(TomlFile::quoted).collect(Collectors.joining(", ", "[", "]"));
     }
 
     public boolean tls() {

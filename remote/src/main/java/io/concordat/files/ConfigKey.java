@@ -1,6 +1,7 @@
 package io.concordat.files;
 
 import io.concordat.config.Settings.Units;
+import java.util.Locale;
 
 /**
  * One key: the file it is in, what it means, what it may be.
@@ -81,7 +82,7 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
             boolean usable =
                     switch (kind) {
                         case TEXT -> !value.isBlank();
-                        case FLAG -> value.equals("true") || value.equals("false");
+                        case FLAG -> value.strip().matches("(?i)true|false");
                         default -> kind.parse(value) >= least && kind.parse(value) <= most;
                     };
             if (usable) {
@@ -91,6 +92,31 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
             throw unusable(value);
         }
         throw unusable(value);
+    }
+
+    /**
+     * Checks {@code value}, and returns it in a form that release 0.1 reads. What that release accepts stays as it is,
+     * because its nodes compare the text.
+     */
+    public String portable(String value) {
+        check(value);
+        return switch (kind) {
+            case TEXT, NUMBER -> value;
+            case FLAG -> canonical(value);
+            case DURATION -> value.strip().matches("\\d{1,18}\\s*(ns|us|ms|s|m|h)") ? value : canonical(value);
+            case BYTES -> value.strip().matches("(?i)\\d{1,18}\\s*(b|[kmg]ib)?") ? value : canonical(value);
+        };
+    }
+
+    /** One text for all spellings of a value. Throws {@link IllegalArgumentException} for what is no value. */
+    String canonical(String value) {
+        return switch (kind) {
+            case TEXT -> value;
+            case FLAG -> value.strip().toLowerCase(Locale.ROOT);
+            case NUMBER, BYTES -> kind.shown(kind.parse(value));
+            case DURATION ->
+                kind.parse(value) % 1_000_000 == 0 ? kind.shown(kind.parse(value)) : kind.parse(value) + "ns";
+        };
     }
 
     private ConfigRefused unusable(String value) {

@@ -18,7 +18,8 @@ public record NodeFile(int node, Settings settings) {
 
     /** Throws {@link ConfigRefused}. */
     public static NodeFile read(Path directory) {
-        TomlFile toml = TomlFile.read(directory.resolve(NAME));
+        Path file = directory.resolve(NAME);
+        TomlFile toml = TomlFile.parse(TomlFile.content(file), file.toString(), false);
         SortedMap<String, String> settings = toml.flattened("", List.of("node"));
         ConfigKeys.check(settings, ConfigKey.Scope.NODE, NAME);
         return new NodeFile(toml.number("node"), Settings.of(settings));
@@ -36,7 +37,8 @@ public record NodeFile(int node, Settings settings) {
         StringBuilder out = new StringBuilder("# This node alone; `concordat config docs` lists all keys.\n");
         out.append("node = ").append(node).append('\n');
         settings.values()
-                .forEach((k, v) -> out.append(k).append(" = \"").append(v).append("\"\n"));
+                .forEach((k, v) ->
+                        out.append(k).append(" = ").append(TomlFile.quoted(v)).append('\n'));
         return out.toString();
     }
 

@@ -2,47 +2,128 @@ package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
+import org.tomlj.TomlParseError;
 import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 
 /** One TOML table with errors that name file and key. */
 final class TomlFile {
-    private static final long LARGEST = 1 << 20;
+    private static final int LARGEST = 1 << 20;
+    /** Settings whose text is a list between commas. */
+    private static final Set<String> LISTS = Set.of("limiter.keys", "services", "groups");
 
-    private final Path file;
+    private final String file;
     private final TomlTable table;
 
-    private TomlFile(Path file, TomlTable table) {
+    private TomlFile(String file, TomlTable table) {
         this.file = file;
         this.table = table;
     }
 
-    static TomlFile read(Path file) {
-        try {
-            if (Files.size(file) > LARGEST) {
-                throw ConfigRefused.usage(file + " is larger than 1 MiB", "a configuration file");
+    static String content(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(LARGEST + 1);
+            if (bytes.length > LARGEST) {
+                throw tooLarge(file.toString());
             }
-            TomlParseResult parsed = Toml.parse(Files.readString(file));
-            if (parsed.hasErrors()) {
-                throw ConfigRefused.usage(file + ": " + parsed.errors().get(0), "TOML");
-            }
-            return new TomlFile(file, parsed);
+            return decode(bytes, file);
         } catch (NoSuchFileException e) {
             throw ConfigRefused.usage("there is no file " + file, "a directory written by `concordat init`");
         } catch (IOException e) {
-            throw ConfigRefused.usage("cannot read " + file + ": " + e.getMessage(), "a readable file");
+            String named = e instanceof FileSystemException ? "" : file + ": ";
+            throw ConfigRefused.usage("cannot read " + named + FileErrors.describe(e), "a readable file");
         }
+    }
+
+    /** UTF-8, or UTF-16 with a byte order mark, which tools of Windows write. */
+    private static String decode(byte[] bytes, Path file) {
+        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        Charset charset = mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        CharBuffer decoded = CharBuffer.allocate(bytes.length);
+        boolean failed = charset.newDecoder()
+                .decode(ByteBuffer.wrap(bytes), decoded, true)
+                .isError();
+        String text = decoded.flip().toString();
+        if (failed || text.indexOf(0) >= 0) {
+            long line = 1
+                    + text.chars().takeWhile(c -> c != 0).filter(c -> c == '\n').count();
+            throw ConfigRefused.usage(file + ": line " + line + " is not " + charset, "a file saved as UTF-8");
+        }
+        return text;
+    }
+
+    /** An error in a {@code secret} text names the position only, because the parser quotes what it finds. */
+    static TomlFile parse(String text, String origin, boolean secret) {
+        if (text.length() > LARGEST) {
+            throw tooLarge(origin);
+        }
+        TomlParseResult parsed = Toml.parse(text.startsWith("\ufeff") ? text.substring(1) : text);
+        if (parsed.hasErrors()) {
+            TomlParseError error = parsed.errors().get(0);
+            throw ConfigRefused.usage(
+                    origin + ": " + (secret ? "a syntax error" : error.getMessage()) + " (" + error.position() + ")",
+                    "TOML; texts, durations and sizes stand in quotes");
+        }
+        return new TomlFile(origin, parsed);
+    }
+
+    private static ConfigRefused tooLarge(String origin) {
+        return ConfigRefused.usage(origin + " is larger than 1 MiB", "a configuration file");
+    }
+
+    static String quoted(String text) {
+        StringBuilder out = new StringBuilder("\"");
+        text.chars().forEach(c -> {
+            if (Character.isISOControl(c)) {
+                out.append(String.format(Locale.ROOT, "\\u%04x", c));
+            } else {
+                out.append(c == '"' || c == '\\' ? "\\" : "").append((char) c);
+            }
+        });
+        return out.append('"').toString();
+    }
+
+    /** Refuses other keys than {@code known}: a setting in the wrong table would have no effect. */
+    void allowOnly(String where, List<String> known) {
+        for (String key : new TreeSet<>(table.dottedKeySet())) {
+            if (known.stream().noneMatch(one -> key.equals(one) || key.startsWith(one + "."))) {
+                String name = key.replace("\"", "");
+                String near = EditDistance.nearest(name, known);
+                throw ConfigRefused.usage(
+                        file + ": nothing is called '" + name + "' " + where,
+                        3 * EditDistance.between(name, near) <= name.length()
+                                ? "perhaps " + near
+                                : "perhaps " + ConfigKeys.nearest(name) + " under [settings]");
+            }
+        }
+    }
+
+    int port(String key) {
+        int port = number(key);
+        if (port > 65_535) {
+            throw ConfigRefused.usage(file + ": " + key + " = " + port + " is not a port", "1 to 65535");
+        }
+        return port;
     }
 
     String text(String key) {
@@ -76,7 +157,7 @@ final class TomlFile {
     }
 
     List<String> textList(String key) {
-        return list(key).stream().map(Object::toString).toList();
+        return texts(key, list(key));
     }
 
     private List<Object> list(String key) {
@@ -98,17 +179,42 @@ final class TomlFile {
     /** All keys under {@code table}, dotted, as text; the whole file without {@code except} when the name is empty. */
     SortedMap<String, String> flattened(String inner, List<String> except) {
         SortedMap<String, String> found = new TreeMap<>();
-        TomlTable from = inner.isEmpty() ? table : table.getTable(List.of(inner));
-        if (from != null) {
+        Object section = inner.isEmpty() ? table : table.get(List.of(inner));
+        if (section != null && !(section instanceof TomlTable)) {
+            throw refused(inner, "one table [" + inner + "]");
+        }
+        if (section instanceof TomlTable from) {
             for (Map.Entry<String, Object> entry : from.dottedEntrySet()) {
                 // A quoted key "a.b" and a dotted key a.b mean the same to us.
                 String key = entry.getKey().replace("\"", "");
                 if (!except.contains(key)) {
-                    found.put(key, entry.getValue().toString());
+                    String value = setting(key, entry.getValue());
+                    String other = found.put(key, value);
+                    if (other != null && !other.equals(value)) {
+                        throw ConfigRefused.usage(file + ": " + key + " is set twice", "one value");
+                    }
                 }
             }
         }
         return found;
+    }
+
+    private String setting(String key, Object value) {
+        if (!(value instanceof TomlArray array)) {
+            return value.toString();
+        }
+        if (!LISTS.contains(key)) {
+            String kind = ConfigKeys.named(key).kind() == ConfigKey.Kind.TEXT ? "a text" : "one value";
+            throw ConfigRefused.usage(file + ": " + key + " is " + kind + ", not a list", "no brackets");
+        }
+        return String.join(",", texts(key, array.toList()));
+    }
+
+    private List<String> texts(String key, List<Object> values) {
+        if (!values.stream().allMatch(String.class::isInstance)) {
+            throw refused(key, "a list of texts in quotes");
+        }
+        return values.stream().map(Object::toString).toList();
     }
 
     private Bytes hex(String key, String text, int length) {

@@ -1,6 +1,5 @@
 package io.concordat.cli.command;
 
-import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.files.ClusterFile;
@@ -61,11 +60,8 @@ public final class InitCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
-        String chosen = settings.getOrDefault("protocol", group.protocol);
+        String chosen = ClusterFile.protocolName(settings.getOrDefault("protocol", group.protocol));
         int count = group.nodes != null ? group.nodes : hosts.size() > 1 ? hosts.size() : GroupSize.smallest(chosen);
-        if (hosts.stream().anyMatch(String::isBlank)) {
-            throw CommandFailed.usage("a host is empty", "--host H or --host H1,H2,…");
-        }
         if (!groups.isEmpty()) {
             settings.put("groups", String.join(",", groups));
         }
