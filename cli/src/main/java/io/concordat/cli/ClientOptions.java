@@ -2,6 +2,7 @@ package io.concordat.cli;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.internal.Arguments;
 import io.concordat.client.ClientSession;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
@@ -76,11 +77,11 @@ public final class ClientOptions {
         if (named != null) {
             return existing(named, "--cluster");
         }
-        String environment = System.getenv("CONCORDAT_CLUSTER");
-        if (environment != null && !environment.isEmpty()) {
-            return existing(Path.of(environment), "CONCORDAT_CLUSTER");
+        String environment = Arguments.variable("CONCORDAT_CLUSTER");
+        if (!environment.isEmpty()) {
+            return existing(Arguments.path(environment), "CONCORDAT_CLUSTER");
         }
-        for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
+        for (Path at = Arguments.path("").toAbsolutePath(); at != null; at = at.getParent()) {
             // A node's own directory has a cluster.toml too, but no file of an ordinary client.
             if (Files.exists(at.resolve(ClusterFile.NAME)) && !Files.exists(at.resolve(NodeFile.NAME))) {
                 return at;
@@ -92,7 +93,11 @@ public final class ClientOptions {
     }
 
     private static Path existing(Path directory, String origin) {
-        if (!Files.exists(directory.resolve(ClusterFile.NAME))) {
+        if (directory.endsWith(ClusterFile.NAME) && Files.isRegularFile(directory)) {
+            return directory.resolveSibling("");
+        }
+        // If it is unknown whether the file exists, reading it names the cause.
+        if (Files.notExists(directory.resolve(ClusterFile.NAME))) {
             throw CommandFailed.usage(
                     origin + " names " + directory + ", which holds no cluster.toml",
                     "a directory written by `concordat init`");

@@ -2,16 +2,20 @@ package io.concordat.cli;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
+import io.concordat.cli.internal.PlainText;
 import io.concordat.client.ClientException;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
 import io.concordat.node.Json;
 import io.concordat.services.lock.LockFailedException;
 import io.concordat.services.lock.LockMessages.LockReply;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,7 +61,10 @@ public final class CommandFailed extends RuntimeException {
     /** From whatever the layers below have thrown. */
     public static CommandFailed of(Throwable thrown) {
         Throwable e = thrown;
-        while ((e instanceof ExecutionException || e instanceof CompletionException) && e.getCause() != null) {
+        while ((e instanceof ExecutionException
+                        || e instanceof CompletionException
+                        || e instanceof UncheckedIOException)
+                && e.getCause() != null) {
             e = e.getCause();
         }
         String message = String.valueOf(e.getMessage());
@@ -82,7 +89,9 @@ public final class CommandFailed extends RuntimeException {
         } else if (e instanceof NoSuchFileException) {
             return usage("there is no " + message, "a path that exists");
         } else if (e instanceof FileSystemException) {
-            return usage(e.toString(), "files that can be read and written");
+            return usage(FileErrors.describe(e), "files that can be read and written");
+        } else if (e instanceof InvalidPathException) {
+            return usage(message, "a path in UTF-8, and a UTF-8 locale");
         } else if (e instanceof IOException) {
             return new CommandFailed(ErrorCode.STORAGE_FAILED, e.toString(), "");
         }
@@ -129,12 +138,16 @@ public final class CommandFailed extends RuntimeException {
             Map<String, Object> object =
                     Json.object("error", code, "message", message, "expected", expected, "next", next);
             object.putAll(more);
-            return Json.of(object);
+            return PlainText.line(Json.of(object));
         }
+        // Wrong usage and refusals repeat names, in which a line feed must not begin a line.
+        int usual = ErrorCode.of(code).map(ErrorCode::exit).orElse(exit);
+        boolean names = usual >= ErrorCode.USAGE.exit() && usual <= ErrorCode.LOCK_LOST.exit();
+        message = names ? PlainText.line(message) : PlainText.block(message);
         // What a message quotes, such as a log, follows the line.
         int end = message.indexOf('\n');
         String first = end < 0 ? message : message.substring(0, end);
-        String right = expected.isEmpty() ? "" : " (expected: " + expected + ")";
+        String right = expected.isEmpty() ? "" : " (expected: " + PlainText.line(expected) + ")";
         String hints = right + (next.isEmpty() ? "" : ". " + next);
         return "error " + code + ": "
                 + (first.endsWith(".") && !hints.isEmpty() ? first.substring(0, first.length() - 1) : first) + hints

@@ -19,6 +19,7 @@ import io.concordat.cli.command.SimCommand;
 import io.concordat.cli.command.StatusCommand;
 import io.concordat.cli.command.StatusCommand.HealthCommand;
 import io.concordat.cli.command.TwinsCommand;
+import io.concordat.cli.internal.Arguments;
 import io.concordat.cli.lock.LockCommands;
 import io.concordat.cli.proof.EvidenceCommand;
 import io.concordat.cli.proof.VerifyCommand;
@@ -26,10 +27,12 @@ import io.concordat.files.EditDistance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -111,8 +114,14 @@ public final class Main implements Runnable {
             System.setProperty(QuietLogging.LEVEL, simulated ? "OFF" : "ERROR");
         }
         Output.useUtf8();
+        int status;
+        try {
+            status = run(Arguments.ofThisProcess(args));
+        } catch (RuntimeException | Error e) {
+            status = failed(CommandFailed.of(e), args);
+        }
         // A thread that is still running must not keep a finished command alive.
-        System.exit(run(args));
+        System.exit(status);
     }
 
     /** Parses and runs; returns the exit status. */
@@ -146,6 +155,10 @@ public final class Main implements Runnable {
     private static CommandLine commandLine(List<String> names) {
         CommandLine line = new CommandLine(new Main());
         names.forEach(name -> line.addSubcommand(name, COMMANDS.get(name)));
+        // A name or an argument of a locked command may begin with @.
+        line.setExpandAtFiles(false);
+        line.registerConverter(Path.class, Arguments::path);
+        line.registerConverter(String.class, Main::text);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpWidth(110).setUsageHelpLongOptionsMaxWidth(32);
         line.setColorScheme(CommandLine.Help.defaultColorScheme(
@@ -159,6 +172,13 @@ public final class Main implements Runnable {
         });
         line.setParameterExceptionHandler(Main::misused);
         return line;
+    }
+
+    private static String text(String argument) {
+        if (!Arguments.isText(argument)) {
+            throw new CommandLine.TypeConversionException("'" + argument + "' is not UTF-8 text");
+        }
+        return argument;
     }
 
     private static Map<String, Class<?>> commands() {
@@ -223,7 +243,11 @@ public final class Main implements Runnable {
     }
 
     /** Whether JSON is asked for: looked up in the arguments, because parsing may have failed. */
-    private static boolean json(List<String> arguments) {
+    private static boolean json(List<String> all) {
+        List<String> arguments = all.stream()
+                .takeWhile(word -> !word.equals("--"))
+                .map(word -> word.toLowerCase(Locale.ROOT))
+                .toList();
         int at = Math.max(arguments.indexOf("-o"), arguments.indexOf("--output"));
         return arguments.contains("-ojson")
                 || arguments.contains("-o=json")

@@ -1,6 +1,8 @@
 package io.concordat.cli;
 
+import io.concordat.cli.internal.PlainText;
 import io.concordat.node.Json;
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -42,22 +44,27 @@ public final class Output {
 
     /** One result: {@code object} as JSON, or {@code text}. */
     public void result(Map<String, ?> object, String text) {
-        out().println(json() ? Json.of(object) : text);
+        out().println(json() ? PlainText.line(Json.of(object)) : PlainText.block(text));
         out().flush();
+    }
+
+    /** As {@link #result}, for a text that holds a name: it stays one line. */
+    public void line(Map<String, ?> object, String text) {
+        result(object, PlainText.line(text));
     }
 
     /** As above; the text has one line per key under {@code title}. */
     public void facts(String title, Map<String, ?> object) {
         StringBuilder text = new StringBuilder(title);
-        object.forEach(
-                (key, value) -> text.append("\n  ").append(key).append(": ").append(value));
+        object.forEach((key, value) ->
+                text.append("\n  ").append(key).append(": ").append(PlainText.line(String.valueOf(value))));
         result(object, text.toString());
     }
 
     /** A list: one object per line, or an aligned table on a terminal, or columns between tabs into a pipe. */
     public void list(List<? extends Map<String, ?>> rows) {
         if (json()) {
-            rows.forEach(row -> out().println(Json.of(row)));
+            rows.forEach(row -> out().println(PlainText.line(Json.of(row))));
         } else if (!rows.isEmpty()) {
             Set<String> columns = new LinkedHashSet<>();
             rows.forEach(row -> columns.addAll(row.keySet()));
@@ -78,7 +85,7 @@ public final class Output {
             return;
         }
         rows.forEach(row -> out().println(row.entrySet().stream()
-                .map(e -> e.getKey() + "=" + e.getValue())
+                .map(e -> PlainText.line(e.getKey() + "=" + e.getValue()))
                 .collect(Collectors.joining("\t"))));
         out().flush();
     }
@@ -113,7 +120,7 @@ public final class Output {
     }
 
     private static String text(Map<String, ?> row, String column) {
-        return row.containsKey(column) ? String.valueOf(row.get(column)) : "";
+        return row.containsKey(column) ? PlainText.line(String.valueOf(row.get(column))) : "";
     }
 
     public static PrintStream out() {
@@ -128,7 +135,7 @@ public final class Output {
 
     /** Prints a remark for people; scripts do not need it. */
     public static void say(String text) {
-        System.err.println(text);
+        System.err.println(PlainText.block(text));
     }
 
     /** Whether progress may be drawn. */
@@ -141,6 +148,7 @@ public final class Output {
         return terminal(STDOUT) && (no == null || no.isEmpty());
     }
 
+    @SuppressWarnings("SystemConsoleNull") // Java 17 has no isTerminal
     private static boolean terminal(int descriptor) {
         Path link = Path.of("/proc/self/fd/" + descriptor);
         try {
@@ -151,6 +159,13 @@ public final class Output {
         } catch (IOException e) {
             return false;
         }
-        return System.console() != null;
+        Console console = System.console();
+        try {
+            // Java 22 to 24 have a console also without a terminal.
+            return console != null
+                    && (boolean) Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
     }
 }

@@ -102,7 +102,7 @@ class UsageTest {
                 Arguments.of("bench --outstanding 0", "1 or more"),
                 Arguments.of("bench --outstanding 2 --sessions 3", "sessions"),
                 Arguments.of("bench --duration 0s", "--duration"),
-                Arguments.of("bench --payload 1KB", "64MiB"),
+                Arguments.of("bench --payload 1XB", "64MiB"),
                 Arguments.of("sim", "--seeds A..B"),
                 Arguments.of("sim --seed 1 --seeds 1..2", "either"),
                 Arguments.of("sim --seeds 5..1", "1..100"),

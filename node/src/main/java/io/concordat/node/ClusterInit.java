@@ -154,7 +154,7 @@ public record ClusterInit(
         sync(directory.resolve(ClusterFile.NAME));
     }
 
-    /** Throws {@link ConfigRefused} unless {@code directory} does not exist, is empty, or holds empty volumes for nodes. */
+    /** Throws {@link ConfigRefused} unless {@code directory} is new, empty, or holds empty volumes for nodes. */
     public static void requireNew(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;

@@ -5,6 +5,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
+import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,11 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
+import org.slf4j.LoggerFactory;
 
 /** One node in the foreground of its own process. */
 public final class NodeMain {
@@ -47,6 +51,11 @@ public final class NodeMain {
         } catch (StartRefused e) {
             code = e.code();
             message = String.valueOf(e.getMessage());
+        } catch (RuntimeException | Error e) {
+            // Threads of a half-started node would keep the process alive.
+            LoggerFactory.getLogger(NodeMain.class).error("the node did not start", e);
+            code = ErrorCode.INTERNAL;
+            message = e.toString();
         }
         System.err.println(code + ": " + message);
         System.exit(code.exit());
@@ -67,13 +76,15 @@ public final class NodeMain {
         try {
             Files.writeString(pid, ProcessHandle.current().pid() + "\n");
         } catch (IOException e) {
-            throw new StartRefused(ErrorCode.STORAGE_FAILED, "cannot write " + pid + ": " + e.getMessage(), e);
+            // The configuration may be read-only.
+            LoggerFactory.getLogger(NodeMain.class)
+                    .info("no pid file ({}); data/LOCK holds the pid", FileErrors.describe(e));
         }
         LogRotation.start();
         NodeEntry entry = node.entry();
-        System.out.println(
-                "ready node=" + entry.node() + " protocol=" + node.cluster().protocol() + " peers=" + entry.host() + ":"
-                        + entry.peerPort() + " clients=" + entry.host() + ":" + entry.clientPort());
+        System.out.println("ready node=" + entry.node() + " protocol="
+                + node.cluster().protocol() + " peers=" + new HostAddress(entry.host(), entry.peerPort()) + " clients="
+                + new HostAddress(entry.host(), entry.clientPort()));
         System.out.flush();
         try {
             stopped.await();
@@ -83,15 +94,28 @@ public final class NodeMain {
     }
 
     private static void stop(RunningNode node, Path pid, CountDownLatch stopped) {
+        boolean statusChosen = exitWasCalled();
         node.close();
         try {
-            Files.deleteIfExists(pid);
+            if (Files.exists(pid)) {
+                Files.delete(pid);
+            }
         } catch (IOException e) {
             System.err.println("cannot remove " + pid + ": " + e.getMessage());
         }
+        if (!statusChosen) {
+            // After SIGTERM the JVM would exit with 143; a clean stop is a success.
+            Runtime.getRuntime().halt(node.failed() ? FAILED : 0);
+        }
         stopped.countDown();
-        // After SIGTERM the JVM would exit with 143; a clean stop is a success.
-        Runtime.getRuntime().halt(0);
+    }
+
+    /** A hook cannot read the exit status. A signal ends the JVM without a call of {@link Runtime#exit}. */
+    private static boolean exitWasCalled() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
     }
 
     /** After a storage failure it is unknown whether the last write is durable. So the process ends at once. */

@@ -3,17 +3,19 @@ package io.concordat.node;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.NodeMain.LogRotation;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.Volume;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,12 +23,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * The nodes of one cluster directory as background processes of this machine. They outlive the
- * process that started them, and are found through files in their directories ({@code pid}, {@code node.log}). Not
- * thread-safe.
+ * process that started them, and are found through the locks on their data directories. Not thread-safe.
  */
 public final class NodeProcesses {
     /** System property: an archive of shared classes that fits the class path; only the start depends on it. */
@@ -39,8 +40,6 @@ public final class NodeProcesses {
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
     private static final int LAST_LINES = 12;
     private static final int MAX_READ = 1 << 20;
-    /** The kernel gives start times relative to a boot time that it rounds to seconds. */
-    private static final Duration START_TIME_ERROR = Duration.ofSeconds(2);
 
     private final Path directory;
     private final ClusterFile cluster;
@@ -65,7 +64,10 @@ public final class NodeProcesses {
     public NodeProcesses(Path directory, String classPath, LaunchCustomizer launching) {
         this.directory = directory.toAbsolutePath().normalize();
         this.cluster = ClusterFile.read(directory.resolve(ClusterFile.NAME));
-        this.classPath = classPath;
+        // Nodes run in their own directories.
+        this.classPath = Arrays.stream(classPath.split(File.pathSeparator, -1))
+                .map(entry -> new File(entry).getAbsolutePath())
+                .collect(Collectors.joining(File.pathSeparator));
         this.launching = launching;
     }
 
@@ -77,8 +79,14 @@ public final class NodeProcesses {
         return directory.resolve("node-" + node);
     }
 
+    /** Is {@code node.log}, or {@code data/.node.log} if the node's directory is read-only. */
     public Path log(int node) {
-        return home(node).resolve("node.log");
+        Path usual = home(node).resolve("node.log");
+        Path other = home(node).resolve(NodeFile.DATA).resolve(".node.log");
+        boolean writable = Files.isWritable(Files.exists(usual) ? usual : home(node));
+        return Files.exists(other) || (!writable && Files.isWritable(home(node).resolve(NodeFile.DATA)))
+                ? other
+                : usual;
     }
 
     public List<Integer> nodes() {
@@ -88,55 +96,14 @@ public final class NodeProcesses {
                 .toList();
     }
 
-    /** The node's process, if it runs. The kernel may have given the pid in the file to another process since. */
+    /** The node's process, if it runs and is not this one. */
     public Optional<ProcessHandle> process(int node) {
-        Path file = home(node).resolve("pid");
-        try {
-            long pid = Long.parseLong(Files.readString(file).strip());
-            Instant written = Files.getLastModifiedTime(file).toInstant();
-            return ProcessHandle.of(pid)
-                    .filter(NodeProcesses::runs)
-                    .filter(NodeProcesses::isJava)
-                    .filter(p -> startedBefore(p, written));
-        } catch (IOException | NumberFormatException e) {
-            return Optional.empty();
-        }
+        return DirectoryHolder.of(home(node));
     }
 
-    /** In a container without an init, a process that has ended may remain as a zombie. */
-    private static boolean runs(ProcessHandle process) {
-        if (!process.isAlive()) {
-            return false;
-        }
-        try {
-            String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
-            int state = stat.lastIndexOf(')') + 2;
-            return state >= stat.length() || "ZX".indexOf(stat.charAt(state)) < 0 || threadsLeft(process);
-        } catch (IOException e) {
-            // Gone this moment, or no Linux.
-            return process.isAlive();
-        }
-    }
-
-    /**
-     * The last thread of a killed process closes its files, which releases the lock on the directory.
-     */
-    private static boolean threadsLeft(ProcessHandle process) throws IOException {
-        try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
-            return threads.count() > 1;
-        }
-    }
-
-    /** A node writes its pid after it has started. A process that started later only has the same number. */
-    private static boolean startedBefore(ProcessHandle process, Instant written) {
-        return process.info()
-                .startInstant()
-                .map(start -> start.isBefore(written.plus(START_TIME_ERROR)))
-                .orElse(true);
-    }
-
-    private static boolean isJava(ProcessHandle process) {
-        return process.info().command().map(c -> c.endsWith("java")).orElse(true);
+    /** Whether any process holds the node's data, also one in a container that {@link #process} cannot see. */
+    public boolean inUse(int node) {
+        return DirectoryHolder.pid(home(node)).isPresent();
     }
 
     /** Starts every node that does not run, waits until each says it is ready. Returns those it started. */
@@ -163,14 +130,23 @@ public final class NodeProcesses {
 
     private Starting launch(int node) throws IOException {
         Path home = home(node);
+        if (home.toString().indexOf(0xfffd) >= 0) {
+            throw new FileSystemException(
+                    home.toString(),
+                    null,
+                    "the locale cannot express this path; install a UTF-8 locale, or use `concordat node`");
+        }
         List<String> command = new ArrayList<>();
         // A session of its own: Ctrl-C and the closing of the terminal must not end the nodes.
         if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
             command.add("/usr/bin/setsid");
+        } else {
+            command.addAll(List.of("/bin/sh", "-c", "trap '' INT HUP TSTP; exec \"$@\"", "sh"));
         }
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(NodeMemory.options(NodeFile.read(home).heapBytes()));
         command.addAll(List.of("-Dconcordat.log=INFO", "-D" + LogRotation.FILE + "=" + log(node), "-cp", classPath));
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow"));
         String archive = System.getProperty(ARCHIVE);
         if (archive != null) {
             command.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off"));
@@ -237,7 +213,8 @@ public final class NodeProcesses {
     public List<Integer> stopAll() {
         TreeMap<Integer, ProcessHandle> running = new TreeMap<>();
         nodes().forEach(node -> process(node).ifPresent(p -> running.put(node, p)));
-        running.values().forEach(ProcessHandle::destroy);
+        // The process of another user refuses the signal.
+        running.values().removeIf(process -> !process.destroy());
         running.forEach((node, process) -> awaitEnd(process, STOP_TIMEOUT.plus(sealing(node))));
         return List.copyOf(running.keySet());
     }
@@ -261,7 +238,11 @@ public final class NodeProcesses {
             return false;
         }
         Process kill = new ProcessBuilder(
-                        "kill", "-" + name, Long.toString(process.get().pid()))
+                        "/bin/sh",
+                        "-c",
+                        "kill -\"$0\" \"$1\"",
+                        name,
+                        Long.toString(process.get().pid()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -277,17 +258,14 @@ public final class NodeProcesses {
      * Gives a node that does not run an empty disk. The node finds that its data is lost and recovers from its peers.
      */
     public void replaceDisk(int node) throws IOException {
-        Path data = home(node).resolve(NodeFile.DATA);
-        try (Stream<Path> content = Files.list(data)) {
-            for (Path path : content.toList()) {
-                DurableFiles.deleteTree(path);
-            }
-        }
+        Volume.clear(home(node).resolve(NodeFile.DATA));
     }
 
     private Duration sealing(int node) {
-        try (Stream<Path> files = Files.walk(home(node).resolve(NodeFile.DATA))) {
-            long bytes = files.mapToLong(file -> file.toFile().length()).sum();
+        try {
+            long bytes = Volume.walk(home(node).resolve(NodeFile.DATA).toRealPath()).stream()
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
             return Duration.ofSeconds(bytes / SEALED_PER_SECOND);
         } catch (IOException | UncheckedIOException e) {
             // Files come and go while the node stops.
@@ -297,10 +275,9 @@ public final class NodeProcesses {
 
     private static void awaitEnd(ProcessHandle process, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (runs(process)) {
-            if (System.nanoTime() > deadline) {
+        while (DirectoryHolder.runs(process) && System.nanoTime() - deadline < STOP_TIMEOUT.toNanos()) {
+            if (System.nanoTime() - deadline > 0) {
                 process.destroyForcibly();
-                return;
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -309,8 +286,8 @@ public final class NodeProcesses {
     private record Starting(int node, Process process, long logFrom) {}
 
     /**
-     * How a node's process bounds its memory beside the heap, and how long its collector may stop it; {@code
-     * bin/concordat node} says the same. Outside the heap are RocksDB's tables, buffers of connections,
+     * How a node's process bounds its memory beside the heap, and how long its collector may stop it.
+     * Outside the heap are RocksDB's tables, buffers of connections,
      * compiled code and what malloc keeps of memory that was freed.
      */
     public static final class NodeMemory {

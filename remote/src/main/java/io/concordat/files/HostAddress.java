@@ -47,7 +47,7 @@ public record HostAddress(String host, int port) {
     private static ConfigRefused refused(String text) {
         return ConfigRefused.usage(
                 text.isBlank() ? "a host is empty" : "'" + text + "' is not a host",
-                "names or addresses between commas, such as n1.example,10.0.0.2:7400,[fd00::3]:7400");
+                "hosts between commas, as in --host n1.example,10.0.0.2:7400,[fd00::3]:7400");
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.concordat.storage;
 
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
@@ -9,12 +10,15 @@ import java.net.URL;
 import java.net.URLConnection;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.CRC32;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -28,33 +32,61 @@ final class NativeLibrary {
     /** loadLibrary(paths) adds "jni" to a name that has it already, so the file must be called so too. */
     private static final String LOOKED_FOR = "rocksdbjni";
 
+    /** A JVM loads one file into one class loader only, so each further loader needs a copy. */
+    private static final int MOST_COPIES = 64;
+
     private static boolean loaded;
 
     private NativeLibrary() {}
 
-    /** Loads it, once per process. */
-    static synchronized void load() throws StorageException {
+    /**
+     * Loads it, once per class loader, from the first cache that works: a user may have no home, and a file system may
+     * be read-only or mounted noexec. The last cache is in {@code writable}.
+     */
+    static synchronized void load(Path writable) throws StorageException {
         if (loaded) {
             return;
         }
-        try {
-            RocksDB.loadLibrary(List.of(unpacked().toString()));
-            loaded = true;
-        } catch (IOException | UnsatisfiedLinkError e) {
-            throw new StorageException(
-                    ErrorCode.STORAGE_FAILED, "RocksDB's native library cannot be loaded: " + e.getMessage(), e);
+        List<String> causes = new ArrayList<>();
+        for (String cache : caches(writable)) {
+            try {
+                loadFrom(Path.of(cache).toAbsolutePath());
+                loaded = true;
+                return;
+            } catch (IOException | InvalidPathException | UnsatisfiedLinkError e) {
+                causes.add(e.toString());
+            }
+        }
+        throw new StorageException(
+                ErrorCode.STORAGE_FAILED,
+                "RocksDB's native library cannot be loaded. It needs libstdc++, and XDG_CACHE_HOME on a file system"
+                        + " that is writable and not mounted noexec: " + String.join("; ", causes));
+    }
+
+    private static void loadFrom(Path cache) throws IOException {
+        for (int copy = 0; ; copy++) {
+            try {
+                RocksDB.loadLibrary(List.of(unpacked(cache, copy).toString()));
+                return;
+            } catch (UnsatisfiedLinkError e) {
+                if (copy == MOST_COPIES || !String.valueOf(e.getMessage()).contains("in another classloader")) {
+                    throw e;
+                }
+            }
         }
     }
 
-    /** The directory that holds the library, intact. */
-    static Path unpacked() throws IOException {
+    /** The directory in {@code cache} that holds the library, intact. */
+    static Path unpacked(Path cache, int copy) throws IOException {
         String name = Environment.getJniLibraryFileName("rocksdb");
         URL resource = RocksDB.class.getClassLoader().getResource(name);
         if (resource == null) {
             throw new IOException("this platform has no " + name);
         }
         Contents expected = Contents.of(resource);
-        Path directory = cache().resolve("rocksdb-%08x-%d".formatted(expected.crc, expected.size));
+        Path directory = ownDirectory(cache)
+                .resolve(String.format(
+                        Locale.ROOT, "rocksdb-%08x-%d%s", expected.crc, expected.size, copy == 0 ? "" : "-" + copy));
         Path library = directory.resolve(Environment.getJniLibraryFileName(LOOKED_FOR));
         if (!Files.exists(library) || !Contents.of(library.toUri().toURL()).equals(expected)) {
             unpack(resource, ownDirectory(directory), library);
@@ -76,24 +108,31 @@ final class NativeLibrary {
         }
     }
 
-    private static Path cache() throws IOException {
-        String xdg = System.getenv("XDG_CACHE_HOME");
-        Path home = xdg != null && !xdg.isBlank() ? Path.of(xdg) : Path.of(System.getProperty("user.home"), ".cache");
-        try {
-            return ownDirectory(home.resolve("concordat"));
-        } catch (IOException e) {
-            Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-            return ownDirectory(temporary.resolve("concordat-" + System.getProperty("user.name")));
+    private static List<String> caches(Path writable) {
+        List<String> caches = new ArrayList<>();
+        String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        if (!xdg.isBlank()) {
+            caches.add(xdg + "/concordat");
         }
+        // It is "?" for a user id without a name.
+        File home = new File(System.getProperty("user.home", ""));
+        if (home.isAbsolute() && home.isDirectory()) {
+            caches.add(home + "/.cache/concordat");
+        }
+        caches.add(System.getProperty("java.io.tmpdir") + "/concordat-" + System.getProperty("user.name"));
+        caches.add(writable + "/.native");
+        return caches;
     }
 
     /** Code is loaded from here, so other users must not own the directory or write to it. */
     private static Path ownDirectory(Path directory) throws IOException {
-        if (!Files.getFileStore(existing(directory)).supportsFileAttributeView("posix")) {
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             return Files.createDirectories(directory);
         }
         var mine = PosixFilePermissions.fromString("rwx------");
-        Files.createDirectories(directory.toAbsolutePath().getParent());
+        if (!Files.isDirectory(DurableFiles.parentOf(directory))) {
+            Files.createDirectories(DurableFiles.parentOf(directory));
+        }
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             try {
                 Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(mine));
@@ -109,14 +148,6 @@ final class NativeLibrary {
         }
         Files.setPosixFilePermissions(directory, mine);
         return directory;
-    }
-
-    private static Path existing(Path path) {
-        Path at = path.toAbsolutePath();
-        while (!Files.exists(at) && at.getParent() != null) {
-            at = at.getParent();
-        }
-        return at;
     }
 
     private record Contents(long crc, long size) {

@@ -6,13 +6,14 @@ import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.storage.FileFolder.FreeSpace;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +55,7 @@ public final class RocksDisk implements Disk {
         try {
             RocksStore store = RocksStore.open(directory.path().resolve("log"), sync);
             return new RocksDisk(directory, store, sync, new FreeSpace(directory.path(), reserve));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             directory.close();
             throw e;
         }
@@ -76,7 +77,7 @@ public final class RocksDisk implements Disk {
             format.on(disk);
             directory.formatted();
             return disk;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             disk.abandon();
             throw e;
         }
@@ -136,9 +137,12 @@ public final class RocksDisk implements Disk {
             return;
         }
         closed = true;
+        boolean interrupted = false;
         try (directory) {
             folders.values().forEach(FileFolder::close);
             awaitSyncs();
+            // An interrupt would close the channels that the last syncs and the seal need.
+            interrupted = Thread.interrupted();
             boolean healthy = seal && store.healthy() && identityIntact();
             for (FileSlots open : slots.values()) {
                 healthy &= open.healthy();
@@ -147,6 +151,10 @@ public final class RocksDisk implements Disk {
             store.close();
             if (healthy) {
                 Seal.write(directory.path());
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }
@@ -164,13 +172,8 @@ public final class RocksDisk implements Disk {
 
     private void awaitSyncs() throws StorageException {
         syncing.shutdown();
-        try {
-            if (!syncing.awaitTermination(60, TimeUnit.SECONDS)) {
-                throw new StorageException(ErrorCode.STORAGE_FAILED, "the disk did not answer in 60 s");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StorageException(ErrorCode.STORAGE_FAILED, "interrupted while closing", e);
+        if (!Uninterruptibly.await(Duration.ofSeconds(60), syncing::awaitTermination)) {
+            throw new StorageException(ErrorCode.STORAGE_FAILED, "the disk did not answer in 60 s");
         }
     }
 }

@@ -37,6 +37,7 @@ final class RocksStore implements KeyValueStore {
     static final int BLOB_BYTES = 4 << 10;
 
     private final RocksTuning tuning;
+    private final NativePath path;
     private final RocksDB db;
     private final WriteOptions writeOptions;
     private final AtomicLong syncs = new AtomicLong();
@@ -47,22 +48,32 @@ final class RocksStore implements KeyValueStore {
     private boolean closed;
     private volatile @Nullable String failure;
 
-    private RocksStore(RocksTuning tuning, RocksDB db, boolean sync) {
+    private RocksStore(RocksTuning tuning, NativePath path, RocksDB db, boolean sync) {
+        this.path = path;
         this.tuning = tuning;
         this.db = db;
         this.writeOptions = new WriteOptions().setSync(sync);
     }
 
     static RocksStore open(Path directory, boolean sync) throws StorageException {
-        NativeLibrary.load();
+        NativeLibrary.load(DurableFiles.parentOf(directory));
         return open(RocksTuning.writing(), directory, sync);
     }
 
     /** {@code tuning} belongs to the store from here on, also when it cannot be opened. */
     static RocksStore open(RocksTuning tuning, Path directory, boolean sync) throws StorageException {
         try {
-            return new RocksStore(tuning, RocksDB.open(tuning.options(), directory.toString()), sync);
-        } catch (RocksDBException e) {
+            NativePath path = NativePath.of(directory);
+            try {
+                RocksDB db = tuning.readOnly()
+                        ? RocksDB.openReadOnly(tuning.options(), path.name())
+                        : RocksDB.open(tuning.options(), path.name());
+                return new RocksStore(tuning, path, db, sync);
+            } catch (RocksDBException e) {
+                path.close();
+                throw e;
+            }
+        } catch (RocksDBException | IOException e) {
             tuning.close();
             throw unopened(directory, e);
         }
@@ -70,17 +81,11 @@ final class RocksStore implements KeyValueStore {
 
     /** Opens without changing a byte; RocksDB's own log goes to {@code logs}. */
     static RocksStore openReadOnly(Path directory, Path logs) throws StorageException {
-        NativeLibrary.load();
-        RocksTuning tuning = RocksTuning.reading(logs);
-        try {
-            return new RocksStore(tuning, RocksDB.openReadOnly(tuning.options(), directory.toString()), false);
-        } catch (RocksDBException e) {
-            tuning.close();
-            throw unopened(directory, e);
-        }
+        NativeLibrary.load(logs);
+        return open(RocksTuning.reading(logs), directory, false);
     }
 
-    private static StorageException unopened(Path directory, RocksDBException e) {
+    private static StorageException unopened(Path directory, Exception e) {
         return new StorageException(ErrorCode.STORAGE_FAILED, directory + " cannot be opened: " + e.getMessage(), e);
     }
 
@@ -229,7 +234,8 @@ final class RocksStore implements KeyValueStore {
                 return;
             }
             closed = true;
-            try (tuning;
+            try (path;
+                    tuning;
                     writeOptions;
                     db) {
                 if (healthy() && !tuning.readOnly()) {

@@ -155,10 +155,9 @@ class DataDirectoryTest {
 
     @Test
     void theNativeLibraryIsUnpackedOnce() throws Exception {
-        NativeLibrary.load();
-        Path directory = NativeLibrary.unpacked();
+        Path directory = NativeLibrary.unpacked(temporary, 0);
         var before = Files.getLastModifiedTime(directory);
-        assertThat(NativeLibrary.unpacked()).isEqualTo(directory);
+        assertThat(NativeLibrary.unpacked(temporary, 0)).isEqualTo(directory);
         assertThat(Files.getLastModifiedTime(directory)).isEqualTo(before);
         assertThat(mode(directory)).isEqualTo("rwx------");
     }

@@ -42,7 +42,7 @@ class RealSyncTest {
     }
 
     private long syncsOfThreeWrites(boolean sync) throws Exception {
-        NativeLibrary.load();
+        NativeLibrary.load(temporary);
         try (Statistics statistics = new Statistics()) {
             RocksTuning tuning = RocksTuning.writing();
             tuning.options().setStatistics(statistics);

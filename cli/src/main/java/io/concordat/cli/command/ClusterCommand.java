@@ -8,6 +8,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.HostAddress;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
 import io.concordat.remote.ClusterConnection;
@@ -142,7 +143,15 @@ public final class ClusterCommand {
 
     @Command(name = "down", description = "Stop every node cleanly.")
     void down(@Mixin ClusterDirectory location, @Mixin Output output) {
-        List<Integer> stopped = location.processes().stopAll();
+        NodeProcesses processes = location.processes();
+        List<Integer> stopped = processes.stopAll();
+        List<Integer> left = processes.nodes().stream().filter(processes::inUse).toList();
+        if (!left.isEmpty()) {
+            throw new CommandFailed(
+                    ErrorCode.DIRECTORY_IN_USE,
+                    "nodes " + left + " still run: as another user, in a container, or restarted by a supervisor",
+                    "");
+        }
         output.result(Map.of("stopped", stopped), "down: stopped " + stopped);
     }
 
@@ -152,9 +161,9 @@ public final class ClusterCommand {
         List<Map<String, Object>> rows = new ArrayList<>();
         for (int node : processes.nodes()) {
             ClusterFile.NodeEntry entry = processes.cluster().node(node);
-            String client = entry.host() + ":" + entry.clientPort();
+            String client = new HostAddress(entry.host(), entry.clientPort()).toString();
             long pid = processes.process(node).map(ProcessHandle::pid).orElse(0L);
-            String state = pid == 0 ? "stopped" : "running";
+            String state = pid == 0 && !processes.inUse(node) ? "stopped" : "running";
             rows.add(Json.object("node", node, "pid", pid, "state", state, "client", client));
         }
         output.list(rows);
@@ -202,7 +211,7 @@ public final class ClusterCommand {
             if (argument != null && option != null && !argument.equals(option)) {
                 throw CommandFailed.usage("two directories: " + argument + " and " + option, "DIR or --cluster DIR");
             }
-            if (argument != null && !Files.exists(argument.resolve(ClusterFile.NAME))) {
+            if (argument != null && Files.notExists(argument.resolve(ClusterFile.NAME))) {
                 throw CommandFailed.usage(
                         argument + " holds no cluster.toml", "a directory written by `concordat init`");
             }

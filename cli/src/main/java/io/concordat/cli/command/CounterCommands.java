@@ -116,7 +116,7 @@ public final class CounterCommands {
                         object.put("expiresInMillis", millis);
                         expires = ", expires in " + millis + "ms";
                     }
-                    output.result(object, after.toUtf8() + " = " + entry.value() + expires);
+                    output.line(object, after.toUtf8() + " = " + entry.value() + expires);
                 }
             } while (page.more());
             return 0;
@@ -150,7 +150,7 @@ public final class CounterCommands {
 
     private static int show(String name, CounterResult result, Output output) {
         if (result instanceof CounterResult.Value value) {
-            output.result(Json.object("name", name, "value", value.value()), name + " = " + value.value());
+            output.line(Json.object("name", name, "value", value.value()), name + " = " + value.value());
             return 0;
         }
         if (result instanceof CounterResult.Unknown unknown) {
@@ -163,7 +163,7 @@ public final class CounterCommands {
             throw failure;
         }
         Map<String, Object> object = Json.object("name", name, "value", found, "error", refused.code());
-        output.result(object, name + " = " + found + " (" + refused.code() + ")");
+        output.line(object, name + " = " + found + " (" + refused.code() + ")");
         return output.failed(failure);
     }
 }

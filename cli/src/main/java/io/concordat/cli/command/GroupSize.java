@@ -10,7 +10,11 @@ import picocli.CommandLine.Option;
  * needs to tolerate failures.
  */
 final class GroupSize {
-    @Option(names = "--protocol", paramLabel = "NAME", description = "raft (default) or pbft.")
+    @Option(
+            names = "--protocol",
+            converter = ProtocolName.class,
+            paramLabel = "NAME",
+            description = "raft (default) or pbft.")
     String protocol = "raft";
 
     @Option(names = "--nodes", paramLabel = "N", description = "How many (default 3 for raft, 4 for pbft).")

@@ -69,7 +69,12 @@ public final class JepsenCommand {
                 "the cluster and checks what there is. Exit status: 0 valid, 7 a violation was found, 9 undecided."
             })
     public static final class RunCommand extends ResultCommand {
-        @Option(names = "--protocol", required = true, paramLabel = "NAME", description = "raft or pbft.")
+        @Option(
+                names = "--protocol",
+                converter = ProtocolName.class,
+                required = true,
+                paramLabel = "NAME",
+                description = "raft or pbft.")
         private String protocol = "";
 
         @Option(

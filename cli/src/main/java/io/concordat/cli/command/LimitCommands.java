@@ -103,14 +103,14 @@ public final class LimitCommands {
             throw CommandFailed.usage("which limit?", "--rate R [--per TIME] [--burst B]");
         }
         write(target, limiter -> limiter.store(name, given).thenApply(stored -> given));
-        output.result(described(name, given), name + ": " + text(given));
+        output.line(described(name, given), name + ": " + text(given));
     }
 
     @Command(name = "rm", description = "Remove a stored limit. What was consumed is kept.")
     void remove(
             @Parameters(paramLabel = "NAME|PREFIX*") String name, @Mixin ClientOptions target, @Mixin Output output) {
         write(target, limiter -> limiter.remove(name).thenApply(removed -> name));
-        output.result(Map.of("name", name, "removed", true), name + " has no limit of its own any more");
+        output.line(Map.of("name", name, "removed", true), name + " has no limit of its own any more");
     }
 
     @Command(name = "ls", description = "Stored limits, and the names in use with what is left for them.")
@@ -167,7 +167,7 @@ public final class LimitCommands {
         object.put("retryAfterMillis", retry);
         object.put("resetAfterMillis", millis(decision.resetAfterNanos()));
         String when = retry < 0 ? "more than the burst" : "retry in " + retry + "ms";
-        output.result(
+        output.line(
                 object,
                 name + ": " + (decision.allowed() ? "allowed, " : "limit reached, " + when + ", ")
                         + decision.remaining() + " left");

@@ -1,16 +1,21 @@
 package io.concordat.cli.command;
 
 import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.Arguments;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import io.concordat.jepsen.nemesis.ByzantineNode;
 import io.concordat.node.NodeMain;
 import io.concordat.node.RunningNode;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,6 +71,11 @@ public final class NodeCommand extends ResultCommand {
     public Integer call() throws StartRefused {
         if (acceptMoved) {
             return accept();
+        }
+        for (String entry : Objects.requireNonNullElse(classPath, "").split(File.pathSeparator, -1)) {
+            if (Files.notExists(Arguments.path(entry.replaceFirst("[*]$", "")))) {
+                Output.say("WARNING: --classpath names " + entry + ", which does not exist.");
+            }
         }
         NodeMain.run(home, customizer());
         return 0;

@@ -128,7 +128,7 @@ final class LockAcquire implements Callable<Integer> {
 
     private void show(String id, Hold hold) {
         long millis = hold.nanos / 1_000_000;
-        write.output.result(
+        write.output.line(
                 Json.object("name", name, "fence", hold.fence, "session", id, "holds", hold.holds, "ttlMillis", millis),
                 name + " held: fence " + hold.fence + ", session " + id + ", " + millis + " ms"
                         + (hold.holds > 1 ? ", " + hold.holds + " times" : ""));

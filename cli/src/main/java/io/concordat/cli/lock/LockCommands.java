@@ -61,7 +61,7 @@ public final class LockCommands extends LockRun {
         LockReply reply = ask(write, release, null);
         if (reply instanceof LockReply.Released released) {
             int holds = released.holds();
-            write.output.result(
+            write.output.line(
                     Json.object("name", name, "released", true, "holds", holds),
                     name + " released"
                             + (holds == 0 ? "" : ", still held " + (holds == 1 ? "once" : holds + " times")));
@@ -89,7 +89,7 @@ public final class LockCommands extends LockRun {
         LockReply reply = ask(write, renew, file);
         if (reply instanceof LockReply.Held held) {
             long left = held.deadline() == Long.MAX_VALUE ? 0 : (held.deadline() - held.clusterNanos()) / 1_000_000;
-            write.output.result(
+            write.output.line(
                     Json.object("name", name, "renewed", true, "fence", held.fence(), "ttlMillis", left),
                     name + " renewed for " + left + " ms");
             return 0;
@@ -123,7 +123,7 @@ public final class LockCommands extends LockRun {
                     }
                 }
             }
-            write.output.result(
+            write.output.line(
                     Json.object("name", name, "released", !ended.isEmpty(), "endedSessions", ended),
                     ended.isEmpty()
                             ? name + " is free already"
@@ -152,7 +152,7 @@ public final class LockCommands extends LockRun {
         if (failure.exit() != ErrorCode.NOT_HELD.exit()) {
             throw failure;
         }
-        out.result(Json.object("name", name, what, false), name + " not " + what);
+        out.line(Json.object("name", name, what, false), name + " not " + what);
         return out.failed(failure);
     }
 }

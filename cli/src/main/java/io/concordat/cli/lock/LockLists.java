@@ -3,6 +3,7 @@ package io.concordat.cli.lock;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.PlainText;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.lock.LockClient;
@@ -55,7 +56,7 @@ final class LockLists {
             return new LockQuery.Info(Bytes.utf8(name), next(waiters));
         });
         object.put("waiters", waiters.stream().map(LockLists::waiter).toList());
-        StringBuilder text = new StringBuilder(name + " (" + object.getOrDefault("mode", "free") + ")");
+        StringBuilder text = new StringBuilder(PlainText.line(name) + " (" + object.getOrDefault("mode", "free") + ")");
         facts(object, "holders", "\n  held by ", text);
         facts(object, "waiters", "\n  waiting ", text);
         output.result(object, text.toString());
@@ -98,7 +99,7 @@ final class LockLists {
             text.append(title)
                     .append(((Map<?, ?>) each)
                             .entrySet().stream()
-                                    .map(fact -> fact.getKey() + " " + fact.getValue())
+                                    .map(fact -> PlainText.line(fact.getKey() + " " + fact.getValue()))
                                     .collect(Collectors.joining("  ")));
         }
     }
@@ -184,17 +185,18 @@ final class LockLists {
                     .println(
                             switch (form) {
                                 case json ->
-                                    Json.of(Map.of(
+                                    PlainText.line(Json.of(Map.of(
                                             "edges",
                                             waiters.stream()
                                                     .map(LockGraph::edge)
-                                                    .toList()));
+                                                    .toList())));
                                 case mermaid -> mermaid(waiters);
                                 case text ->
                                     waiters.isEmpty()
                                             ? "no owner waits"
                                             : waiters.stream()
                                                     .map(LockGraph::line)
+                                                    .map(PlainText::line)
                                                     .collect(Collectors.joining("\n"));
                             });
             Output.out().flush();
@@ -225,7 +227,9 @@ final class LockLists {
             for (LockView.Waiter waiter : waiters) {
                 for (LockOwner holder : waiter.inTheWay()) {
                     out.append("\n  ").append(node(nodes, waiter.owner())).append(" -- \"");
-                    out.append(quoted(waiter.lock().toUtf8())).append("\" --> ").append(node(nodes, holder));
+                    out.append(PlainText.mermaid(waiter.lock().toUtf8()))
+                            .append("\" --> ")
+                            .append(node(nodes, holder));
                 }
             }
             return out.toString();
@@ -236,11 +240,7 @@ final class LockLists {
             String text = owner.toString();
             String fresh = "n" + nodes.size();
             String known = nodes.putIfAbsent(text, fresh);
-            return known != null ? known : fresh + "[\"" + quoted(text) + "\"]";
-        }
-
-        private static String quoted(String text) {
-            return text.replace("\"", "#quot;");
+            return known != null ? known : fresh + "[\"" + PlainText.mermaid(text) + "\"]";
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.concordat.cli.lock;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand.ClientCommand;
+import io.concordat.cli.internal.Arguments;
 import io.concordat.error.ErrorCode;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.lock.HeldLock;
@@ -11,19 +13,16 @@ import io.concordat.services.lock.LockFailedException;
 import io.concordat.services.lock.LockOptions;
 import io.concordat.services.lock.LockRequest;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import sun.misc.Signal;
 
 /** Runs a command under a lock. */
 abstract class LockRun extends ClientCommand {
@@ -35,8 +34,20 @@ abstract class LockRun extends ClientCommand {
                             + " lease ends when the lock cannot be kept. Exits with the status of COMMAND.")
     static final class Run extends LockRun {}
 
+    /** The arguments of a command need not be text. */
+    static final class Unchanged implements ITypeConverter<String> {
+        @Override
+        public String convert(String argument) {
+            return argument;
+        }
+    }
+
     // One list, and not required: `lock` has subcommands that come without.
-    @Parameters(paramLabel = "NAME -- COMMAND", arity = "0..*", description = "The lock, and what to run.")
+    @Parameters(
+            paramLabel = "NAME -- COMMAND",
+            arity = "0..*",
+            converter = Unchanged.class,
+            description = "The lock, and what to run.")
     private List<String> arguments = new ArrayList<>();
 
     @Option(
@@ -54,6 +65,9 @@ abstract class LockRun extends ClientCommand {
     @Option(names = "-E", paramLabel = "N", description = "Exit status instead of 3 to 6.")
     private @Nullable Integer instead;
 
+    @Option(names = "--leave-running", description = "Do not end the processes that COMMAND leaves behind.")
+    private boolean leaveRunning;
+
     @Mixin
     private LockCalls.LockMode mode = new LockCalls.LockMode();
 
@@ -61,6 +75,15 @@ abstract class LockRun extends ClientCommand {
     public Integer call() throws InterruptedException {
         if (arguments.size() < 2) {
             throw CommandFailed.usage("a lock and a command are needed", "concordat lock run NAME -- COMMAND");
+        }
+        if (!Arguments.isText(arguments.get(0))) {
+            throw CommandFailed.usage("'" + arguments.get(0) + "' is not UTF-8 text", "a name in UTF-8");
+        }
+        List<Bytes> command = Arguments.bytes(arguments.subList(1, arguments.size()))
+                .orElseThrow(() -> CommandFailed.usage(
+                        "this system cannot pass on an argument that is not UTF-8", "arguments in UTF-8"));
+        if (instead != null && (instead < 0 || instead > 255)) {
+            throw CommandFailed.usage("-E " + instead + " is not an exit status", "0 to 255");
         }
         if (ttl.toMillis() < 500) {
             throw CommandFailed.usage("a lease of " + ttl.toMillis() + " ms cannot be kept", "--ttl 500ms or more");
@@ -74,120 +97,34 @@ abstract class LockRun extends ClientCommand {
             Runtime.getRuntime().addShutdownHook(hook);
             HeldLock held = locks.acquire(new LockRequest(arguments.get(0), mode.need(), mode.wait, "run"));
             ClientOptions.removeHook(hook);
-            return child(held);
+            return child(command, held);
         } catch (IllegalArgumentException e) {
-            throw CommandFailed.usage(String.valueOf(e.getMessage()), "a shorter --ttl");
+            throw CommandFailed.usage(String.valueOf(e.getMessage()), "another name, or a shorter --ttl");
         } catch (LockFailedException | CommandFailed e) {
             CommandFailed failure = CommandFailed.of(e);
             throw instead != null && failure.exit() >= 3 && failure.exit() <= 6 ? failure.exiting(instead) : failure;
         }
     }
 
-    private int child(HeldLock held) throws InterruptedException {
-        ChildGroup child;
-        try {
-            child = ChildGroup.start(arguments.subList(1, arguments.size()), held);
+    private int child(List<Bytes> command, HeldLock held) throws InterruptedException {
+        Map<String, String> variables =
+                Map.of("CONCORDAT_FENCE", Long.toString(held.fence()), "CONCORDAT_LOCK", held.name());
+        int status;
+        try (CaughtSignals signals = new CaughtSignals(ProcessTree.sharesOurGroup());
+                ProcessTree tree = new ProcessTree(command, variables)) {
+            LeaseSupervisor supervisor = new LeaseSupervisor(tree, signals, held, grace, ttl.dividedBy(2));
+            status = supervisor.await(leaveRunning);
+            if (supervisor.lost()) {
+                throw new CommandFailed(
+                        ErrorCode.LOCK_LOST,
+                        held.name() + " could not be kept; the command was ended (" + status + ")",
+                        "");
+            }
         } catch (IOException e) {
             held.close();
             throw new CommandFailed("USAGE", String.valueOf(e.getMessage()), "a command that exists", "", 127);
         }
-        int status = child.await(grace, ttl.dividedBy(2));
-        if (child.lost) {
-            throw new CommandFailed(
-                    ErrorCode.LOCK_LOST,
-                    arguments.get(0) + " could not be kept; the command was ended (" + status + ")",
-                    "");
-        }
         held.close();
         return status;
-    }
-
-    /**
-     * A child in a process group of its own. When its lock cannot be kept it gets TERM while a grace period is left of
-     * the lease, and KILL before the lease is over. INT, TERM and HUP to this process are passed on, and followed by
-     * KILL after the grace period.
-     */
-    private static final class ChildGroup {
-        private static final Path SETSID = Path.of("/usr/bin/setsid");
-        private static final long POLL_MILLIS = 50;
-        /** Killing takes a moment, and must be over before the lease is. */
-        private static final Duration MARGIN = Duration.ofMillis(200);
-
-        private final Process process;
-        private final HeldLock held;
-        private final boolean grouped;
-        private volatile boolean lost;
-        private volatile long killAt = Long.MAX_VALUE;
-        private volatile boolean interrupted;
-
-        private ChildGroup(Process process, HeldLock held, boolean grouped) {
-            this.process = process;
-            this.held = held;
-            this.grouped = grouped;
-        }
-
-        static ChildGroup start(List<String> command, HeldLock held) throws IOException {
-            boolean grouped = Files.isExecutable(SETSID);
-            List<String> arguments = new ArrayList<>(grouped ? List.of(SETSID.toString()) : List.of());
-            arguments.addAll(command);
-            ProcessBuilder builder = new ProcessBuilder(arguments).inheritIO();
-            builder.environment().put("CONCORDAT_FENCE", Long.toString(held.fence()));
-            builder.environment().put("CONCORDAT_LOCK", held.name());
-            return new ChildGroup(builder.start(), held, grouped);
-        }
-
-        /** The child's status: 128 and the signal that ended it, else what it returned. */
-        int await(Duration grace, Duration mostWhenLost) throws InterruptedException {
-            for (String name : List.of("INT", "TERM", "HUP")) {
-                Signal.handle(new Signal(name), signal -> {
-                    interrupted = true;
-                    signal(signal.getName());
-                    killAt = Math.min(killAt, System.nanoTime() + grace.toNanos());
-                });
-            }
-            Duration graceWhenLost = grace.compareTo(mostWhenLost) < 0 ? grace : mostWhenLost;
-            held.onLost(() -> lost = true);
-            boolean killed = false;
-            while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                Duration left = held.remaining().minus(MARGIN);
-                if (!lost && left.compareTo(graceWhenLost) < 0) {
-                    lost = true;
-                }
-                if (lost && killAt == Long.MAX_VALUE) {
-                    killAt = System.nanoTime() + Math.max(0, Math.min(left.toNanos(), graceWhenLost.toNanos()));
-                    signal("TERM");
-                }
-                if (lost && left.isNegative() || killAt <= System.nanoTime()) {
-                    signal("KILL");
-                    killed = true;
-                }
-            }
-            if (lost || interrupted || killed) {
-                // Also what the child has started and left behind.
-                signal("KILL");
-            }
-            return process.exitValue();
-        }
-
-        private void signal(String name) {
-            if (!grouped) {
-                boolean kill = name.equals("KILL");
-                Stream.concat(process.descendants(), Stream.of(process.toHandle()))
-                        .forEach(kill ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
-                return;
-            }
-            try {
-                // Java can signal a process, not a group.
-                new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " -" + process.pid())
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start()
-                        .waitFor();
-            } catch (IOException e) {
-                process.destroyForcibly();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 }

@@ -2,25 +2,28 @@ package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
+import io.concordat.cli.internal.Arguments;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
+import io.concordat.files.FileErrors;
 import io.concordat.net.SecretFile;
+import io.concordat.storage.Volume;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code DIR/sessions/ID}, mode 0600, of a session that holds locks after the command that opened it has
  * ended. Its nonce renews the session. The session expires {@code expiry} after the last command that named it, an hour
- * at least.
+ * at least. If {@code DIR} is read-only, the file is in the user's state directory.
  */
 record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
     private static final Duration SHORTEST = Duration.ofHours(1);
@@ -36,20 +39,27 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
     /** Null when this cluster directory did not open the session: then it can be named, but not renewed. */
     static @Nullable SessionFile read(Path cluster, String id) {
         // The id is parsed, so that no path leads out of the directory.
-        Path file = cluster.resolve("sessions")
-                .resolve(LockCalls.owner(id).session().toHex());
+        String name = LockCalls.owner(id).session().toHex();
+        Path file = places(cluster.resolve("sessions")).stream()
+                .map(place -> place.resolve(name))
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(null);
+        if (file == null) {
+            return null;
+        }
         try {
-            if (!Files.exists(file)) {
-                return null;
-            }
             List<String> lines = Files.readAllLines(file);
-            Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+            if (Files.isWritable(file)) {
+                Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+            }
             return new SessionFile(
                     file,
                     Bytes.fromHex(value(lines, "nonce")),
                     Duration.ofSeconds(Long.parseLong(value(lines, "life"))));
         } catch (IOException | IllegalArgumentException e) {
-            throw CommandFailed.usage(file + " is not a session's file: " + e.getMessage(), "one that acquire wrote");
+            throw CommandFailed.usage(
+                    file + " is not a session's file: " + FileErrors.describe(e), "one that acquire wrote");
         }
     }
 
@@ -65,25 +75,38 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
         return nonce == null ? client.openSession(expiry, timeout) : client.openSession(nonce, expiry, timeout);
     }
 
+    private static List<Path> places(Path sessions) {
+        String state = Arguments.variable("XDG_STATE_HOME");
+        String home = Arguments.variable("HOME");
+        String own = state.isEmpty() && !home.isEmpty() ? home + "/.local/state" : state;
+        return own.startsWith("/") && Arguments.isText(own)
+                ? List.of(sessions, Arguments.path(own).resolve("concordat/sessions"))
+                : List.of(sessions);
+    }
+
     void write(ClientSession opened) {
-        try {
-            Path sessions = Files.createDirectories(file);
-            deleteExpired(sessions);
-            String text = "# A session that holds locks. This file and client.toml are enough to renew it.\n"
-                    + "nonce = \"" + opened.nonce().toHex() + "\"\nlife = " + expiry.toSeconds() + "\n";
-            SecretFile.create(sessions.resolve(opened.id().toHex()), text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        String text = "# A session that holds locks. This file and client.toml are enough to renew it.\n" + "nonce = \""
+                + opened.nonce().toHex() + "\"\nlife = " + expiry.toSeconds() + "\n";
+        List<String> causes = new ArrayList<>();
+        for (Path sessions : places(file)) {
+            try {
+                Files.createDirectories(sessions);
+                deleteExpired(sessions);
+                SecretFile.create(sessions.resolve(opened.id().toHex()), text);
+                return;
+            } catch (IOException e) {
+                causes.add(FileErrors.describe(e));
+            }
         }
+        Output.say("note: the session cannot be stored (" + String.join("; ", causes) + "). It ends with its locks in "
+                + expiry.toSeconds() + " s, also if they are renewed. Set XDG_STATE_HOME to a writable directory.");
     }
 
     private static void deleteExpired(Path sessions) throws IOException {
         Instant oldest = Instant.now().minus(LONGEST);
-        try (Stream<Path> files = Files.list(sessions)) {
-            for (Path file : files.toList()) {
-                if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
-                    Files.deleteIfExists(file);
-                }
+        for (Path file : Volume.list(sessions)) {
+            if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
+                Files.deleteIfExists(file);
             }
         }
     }

@@ -139,7 +139,7 @@ class HostileClientsTest {
     }
 
     private static long handles() throws IOException {
-        try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+        try (Stream<Path> open = Files.list(Path.of("/dev/fd"))) {
             return open.count();
         }
     }

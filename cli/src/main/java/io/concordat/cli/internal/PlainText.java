@@ -1,0 +1,48 @@
+package io.concordat.cli.internal;
+
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Writes names that users chose so that they cannot add rows, move the cursor or become markup. */
+public final class PlainText {
+    private PlainText() {}
+
+    /** One line, with control characters escaped as in JSON. A line of JSON keeps its meaning. */
+    public static String line(String text) {
+        StringBuilder out = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            switch (c) {
+                case '\n' -> out.append("\\n");
+                case '\r' -> out.append("\\r");
+                case '\t' -> out.append("\\t");
+                default -> out.append(controls(c) ? "\\u" + HexFormat.of().toHexDigits(c) : String.valueOf(c));
+            }
+        }
+        return out.toString();
+    }
+
+    /** As {@link #line}, but line feeds and tabs stay. */
+    public static String block(String text) {
+        return Pattern.compile("[^\n\t]+").matcher(text).replaceAll(run -> Matcher.quoteReplacement(line(run.group())));
+    }
+
+    /** A label between quotes in a Mermaid diagram, where HTML, Markdown and directives would apply. */
+    public static String mermaid(String text) {
+        StringBuilder out = new StringBuilder();
+        line(text).codePoints().forEach(c -> {
+            if (Character.isLetterOrDigit(c) || " ./-".indexOf(c) >= 0) {
+                out.appendCodePoint(c);
+            } else {
+                out.append(c == '"' ? "#quot;" : "#" + c + ";");
+            }
+        });
+        return out.toString();
+    }
+
+    /** Unicode's line separators and its overrides of the writing direction count too. */
+    private static boolean controls(char c) {
+        return Character.isISOControl(c) || (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
+    }
+}
