@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -91,7 +92,14 @@ public final class NodeBuilder {
      * start a new one.
      */
     public NodeBuilder onFailure(Consumer<String> listener) {
-        failed = listener;
+        Objects.requireNonNull(listener, "listener");
+        failed = reason -> {
+            try {
+                listener.accept(reason);
+            } catch (RuntimeException | Error e) {
+                LOG.error("The failure listener has thrown an exception. The node has stopped: {}", reason, e);
+            }
+        };
         return this;
     }
 

@@ -44,7 +44,11 @@ public interface Node extends AutoCloseable {
      */
     AutoCloseable listen(String group, long afterIndex, Changes.Listener listener);
 
-    /** Stops the node. When this returns, the log is synced and sealed, and all ports and files are free. */
+    /**
+     * Stops the node. When this returns, the log is synced and sealed, and all ports and files are free: also in an
+     * interrupted thread, in a callback, and for a second caller. Only a call from the node's own state machine returns
+     * before that.
+     */
     @Override
     void close();
 }

@@ -23,6 +23,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.protocol.Event;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientReceiver;
@@ -31,6 +32,7 @@ import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerReceiver;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -50,6 +52,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
+    private static final Duration REPLICAS_STOP = Duration.ofSeconds(10);
+    private static final Duration DISK_CLOSES = Duration.ofSeconds(60);
 
     private final HostSetup setup;
     private final LogWriter writer;
@@ -60,6 +64,8 @@ public final class ReplicaHost implements AutoCloseable {
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean leaving = new AtomicBoolean();
     private final AtomicBoolean stopping = new AtomicBoolean();
+    private final AtomicBoolean logClosing = new AtomicBoolean();
+    private final CountDownLatch released = new CountDownLatch(1);
 
     private ReplicaHost(HostSetup setup, List<OpenedGroup> groups, long incarnation) {
         this.setup = setup;
@@ -180,7 +186,11 @@ public final class ReplicaHost implements AutoCloseable {
                 ChangeFeed.LISTENERS.execute(() -> {
                     synchronized (scheduled) {
                         scheduled.set(false);
-                        listener.accept(status(group));
+                        try {
+                            listener.accept(status(group));
+                        } catch (RuntimeException | Error e) {
+                            LOG.error("A status listener has thrown an exception. It still gets later changes.", e);
+                        }
                     }
                 });
             }
@@ -250,37 +260,51 @@ public final class ReplicaHost implements AutoCloseable {
         AtomicInteger left = new AtomicInteger(replicas.size());
         Runnable stopped = () -> {
             if (left.decrementAndGet() == 0) {
-                writer.close(logs, Completion.of(failure -> {
-                    if (failure != null) {
-                        LOG.warn("the log could not be closed cleanly: {}", failure);
-                    }
-                    release(done);
-                }));
+                closeLog(done);
             }
         };
         replicas.values().forEach(r -> r.stop(ErrorCode.LEADERSHIP_LOST, "the node is stopping", stopped));
     }
 
+    private void closeLog(Runnable done) {
+        if (!logClosing.compareAndSet(false, true)) {
+            done.run();
+            return;
+        }
+        writer.close(logs, Completion.of(failure -> {
+            if (failure != null) {
+                LOG.warn("the log could not be closed cleanly: {}", failure);
+            }
+            release(done);
+        }));
+    }
+
     private void release(Runnable done) {
-        try {
+        try (Disk unused = setup.disk()) {
             setup.transport().close();
-            setup.disk().close();
         } catch (IOException e) {
             LOG.warn("the disk could not be closed cleanly", e);
         } finally {
+            released.countDown();
             done.run();
         }
     }
 
-    /** As {@link #stop}, and waits for it. Must not be called on loops and I/O threads. */
+    /** As {@link #stop}, and waits for it through interrupts. Must not be called on loops and I/O threads. */
     @Override
     public void close() {
-        CountDownLatch closed = new CountDownLatch(1);
-        stop(closed::countDown);
-        try {
-            closed.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        stop(() -> {});
+        if (Uninterruptibly.await(REPLICAS_STOP, released::await)) {
+            return;
+        }
+        // A state machine may block the loop of its replica. Closing the log under it is as safe as a crash.
+        stopping.set(true);
+        space.stop();
+        closeLog(() -> {});
+        if (!Uninterruptibly.await(DISK_CLOSES, released::await)) {
+            LOG.error(
+                    "node {}: the disk does not answer, so its directory stays locked. Check the disk.", setup.self());
+            setup.transport().close();
         }
     }
 

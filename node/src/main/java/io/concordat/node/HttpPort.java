@@ -8,11 +8,10 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
 import io.concordat.transport.wire.ClientWire.StatusReply;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +41,8 @@ final class HttpPort implements AutoCloseable {
 
     private final HttpServer server;
     private final ExecutorService threads;
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final PrometheusExport prometheus = PrometheusExport.create();
+    private final MeterRegistry registry = prometheus.registry();
     private final JvmGcMetrics garbage = new JvmGcMetrics();
 
     private record Answer(int status, String type, String body) {}
@@ -59,7 +59,12 @@ final class HttpPort implements AutoCloseable {
         new ProcessorMetrics().bindTo(registry);
         garbage.bindTo(registry);
         server.setExecutor(threads);
-        serve("/metrics", () -> new Answer(200, "text/plain; version=0.0.4; charset=utf-8", registry.scrape()));
+        serve(
+                "/metrics",
+                () -> new Answer(
+                        200,
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        prometheus.text().get()));
         serve(
                 "/livez",
                 () -> node.failed()

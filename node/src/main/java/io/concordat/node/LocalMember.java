@@ -19,8 +19,8 @@ import io.concordat.files.ConfigKeys;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.Libraries;
 import io.concordat.transport.InProcessNetwork;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,7 +34,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -47,7 +46,7 @@ final class LocalMember extends HostedNode {
 
     private final List<ClusterClient> clients = new ArrayList<>();
     private final SortedMap<String, Group> groups = new TreeMap<>();
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final NodeShutdown shutdown;
 
     /** What the user asked for; the same for all members. */
     record Options(
@@ -61,8 +60,9 @@ final class LocalMember extends HostedNode {
         }
     }
 
-    private LocalMember(HostSetup setup) throws StartRefused {
+    private LocalMember(ThreadRuntime runtime, HostSetup setup) throws StartRefused {
         super(setup);
+        shutdown = new NodeShutdown(runtime);
     }
 
     /**
@@ -72,48 +72,54 @@ final class LocalMember extends HostedNode {
     static LocalMember start(LocalCluster cluster, int id, InProcessNetwork network, Disk disk, Options options)
             throws StartRefused {
         ThreadRuntime runtime = new ThreadRuntime("concordat-" + id);
+        CompletableFuture<String> failure = new CompletableFuture<>();
+        LocalMember member;
+        try {
+            Libraries.check();
+            member = new LocalMember(
+                    runtime,
+                    new HostSetup(
+                            id,
+                            cluster.id(),
+                            cluster.genesis(),
+                            true,
+                            options.settings(),
+                            options.limits(),
+                            options.protocol(),
+                            hosted(cluster, options),
+                            disk,
+                            network.transport(id, runtime.newLoop("wire")),
+                            runtime,
+                            cluster.signer(id),
+                            new Ed25519Verifier(),
+                            new RunningNode.ProcessFacts(false, true, Collections::emptySortedMap, failure::complete)));
+        } catch (StartRefused | RuntimeException | Error e) {
+            NodeShutdown.closeEach(runtime, disk::abandon);
+            throw e;
+        }
+        try {
+            member.setup.groups().forEach(group -> member.connect(cluster, network, group, options));
+            if (cluster.members().size() == 1) {
+                member.awaitReplay(failure, ConfigKeys.duration(options.settings(), "client.timeout"));
+            }
+        } catch (StartRefused | RuntimeException | Error e) {
+            member.close();
+            throw e;
+        }
+        CompletableFuture<Void> unused = failure.thenAcceptAsync(options.failed(), ChangeFeed.LISTENERS);
+        return member;
+    }
+
+    private static List<HostedGroup> hosted(LocalCluster cluster, Options options) {
         List<HostedGroup> hosted = new ArrayList<>();
-        for (int group = 0; group < cluster.groups().size(); group++) {
-            String name = cluster.groups().get(group);
+        for (String name : cluster.groups()) {
             Supplier<StateMachine> machines = options.machines().get(name);
             if (machines == null) {
                 throw new IllegalStateException("no state machine for the group " + name);
             }
-            hosted.add(new HostedGroup(group, name, machines, StateMachines.changes(options.settings())));
+            hosted.add(new HostedGroup(hosted.size(), name, machines, StateMachines.changes(options.settings())));
         }
-        CompletableFuture<String> failure = new CompletableFuture<>();
-        LocalMember member;
-        try {
-            member = new LocalMember(new HostSetup(
-                    id,
-                    cluster.id(),
-                    cluster.genesis(),
-                    true,
-                    options.settings(),
-                    options.limits(),
-                    options.protocol(),
-                    hosted,
-                    disk,
-                    network.transport(id, runtime.newLoop("wire")),
-                    runtime,
-                    cluster.signer(id),
-                    new Ed25519Verifier(),
-                    new RunningNode.ProcessFacts(false, true, Collections::emptySortedMap, failure::complete)));
-        } catch (StartRefused | RuntimeException e) {
-            try {
-                disk.abandon();
-            } catch (IOException suppressed) {
-                e.addSuppressed(suppressed);
-            }
-            runtime.close();
-            throw e;
-        }
-        hosted.forEach(group -> member.connect(cluster, network, group, options));
-        if (cluster.members().size() == 1) {
-            member.awaitReplay(failure, ConfigKeys.duration(options.settings(), "client.timeout"));
-        }
-        CompletableFuture<Void> unused = failure.thenAcceptAsync(options.failed(), ChangeFeed.LISTENERS);
-        return member;
+        return hosted;
     }
 
     /** A longer replay continues after the first commands; a failed one is reported to the caller now. */
@@ -127,7 +133,6 @@ final class LocalMember extends HostedNode {
             return;
         }
         if (failure.isDone()) {
-            close();
             throw new StartRefused(ErrorCode.INTERNAL, failure.join());
         }
     }
@@ -160,11 +165,6 @@ final class LocalMember extends HostedNode {
 
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) {
-            clients.forEach(ClusterClient::close);
-            host.close();
-            setup.runtime().close();
-            callbacks.shutdown();
-        }
+        shutdown.close(() -> clients.forEach(ClusterClient::close), host, setup.runtime(), callbacks::shutdown);
     }
 }

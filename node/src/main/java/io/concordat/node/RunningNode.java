@@ -34,6 +34,7 @@ import io.concordat.storage.DataDirectory;
 import io.concordat.storage.RocksDisk;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,22 +46,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node assembled from its directory: RocksDB, Netty, protocol, services. Several may run in one process. */
 public final class RunningNode extends HostedNode {
-    private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
-
     private final Path home;
     private final Settings own;
     private final ClusterFile cluster;
-    private @Nullable HttpPort http;
+    private final NodeShutdown shutdown;
+    private volatile @Nullable HttpPort http;
     private ClusterConnection.@Nullable Groups clients;
     private boolean closed;
 
-    private RunningNode(Path home, Settings own, ClusterFile cluster, HostSetup setup) throws StartRefused {
+    private RunningNode(Path home, Settings own, ClusterFile cluster, HostSetup setup, ThreadRuntime runtime)
+            throws StartRefused {
         super(setup);
+        this.shutdown = new NodeShutdown(runtime);
         this.home = home;
         this.own = own;
         this.cluster = cluster;
@@ -124,15 +124,21 @@ public final class RunningNode extends HostedNode {
                     new Ed25519Signer(key.seed()),
                     new Ed25519Verifier(),
                     new ProcessFacts(cluster.tls(), own.sync(), transport.counters()::values, failed));
-            node = new RunningNode(home, own.settings(), cluster, customizer.apply(setup));
+            node = new RunningNode(home, own.settings(), cluster, customizer.apply(setup), runtime);
         } catch (IOException | StartRefused | RuntimeException e) {
             release(transport, disk, runtime);
+            if (e.getCause() instanceof BindException port) {
+                throw new StartRefused(ErrorCode.NOT_READY, String.valueOf(port.getMessage()), port);
+            }
             throw refused(e);
+        } catch (Error e) {
+            release(transport, disk, runtime);
+            throw e;
         }
         try {
             node.http = HttpPort.open(node, own.settings());
             return node;
-        } catch (StartRefused e) {
+        } catch (StartRefused | RuntimeException | Error e) {
             node.close();
             throw e;
         }
@@ -202,20 +208,12 @@ public final class RunningNode extends HostedNode {
     /** Stops cleanly: the log is synced and sealed, ports and files are free when it returns. */
     @Override
     public void close() {
+        ClusterConnection.Groups connected;
         synchronized (this) {
-            if (closed) {
-                return;
-            }
             closed = true;
-            if (clients != null) {
-                clients.close();
-            }
+            connected = clients;
         }
-        if (http != null) {
-            http.close();
-        }
-        host.close();
-        setup.runtime().close();
+        shutdown.close(connected, http, host, setup.runtime());
     }
 
     /** Closes all connections without notice, as a crash does, then releases the files: for demonstrations. */
@@ -271,8 +269,8 @@ public final class RunningNode extends HostedNode {
                 entry.node(),
                 cluster.id(),
                 agreed,
-                new InetSocketAddress(listen, entry.peerPort()),
-                new InetSocketAddress(listen, entry.clientPort()),
+                InetSocketAddress.createUnresolved(listen, entry.peerPort()),
+                InetSocketAddress.createUnresolved(listen, entry.clientPort()),
                 peers,
                 security,
                 cluster.limits(),
@@ -280,16 +278,8 @@ public final class RunningNode extends HostedNode {
     }
 
     private static void release(@Nullable NettyTransport transport, @Nullable RocksDisk disk, ThreadRuntime runtime) {
-        if (transport != null) {
-            transport.close();
-        }
-        try (runtime) {
-            if (disk != null) {
-                disk.abandon(); // without a seal: the data may be damaged
-            }
-        } catch (IOException e) {
-            LOG.warn("cannot close the disk of a node that did not start", e);
-        }
+        // Without a seal: the data may be damaged.
+        NodeShutdown.closeEach(transport, runtime, disk == null ? null : disk::abandon);
     }
 
     /** What the status reports of the process around a node. */
