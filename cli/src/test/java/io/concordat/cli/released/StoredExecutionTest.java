@@ -1,0 +1,103 @@
+package io.concordat.cli.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
+import io.concordat.batch.GroupContext;
+import io.concordat.batch.LogEntry;
+import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.files.ConfigKeys;
+import io.concordat.services.ServiceCatalog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Random logs of sessions, locks and counters, with the state hash that a release computed after each batch. */
+class StoredExecutionTest {
+    private static final GroupContext CONTEXT = new GroupContext(Bytes.wrap(new byte[16]), 0, 0);
+    private static final Limits LIMITS = ConfigKeys.limits(Settings.of(new TreeMap<>(Map.of("limits.sessions", "16"))));
+
+    private record Step(LogEntry entry, Hash root) {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ada2ab9", "067ddcb0"})
+    void everyBatchGivesTheStateOfTheRelease(String release) throws Exception {
+        GroupMachine machine = open(new MerkleState());
+        for (Step step : steps(release)) {
+            machine.apply(step.entry());
+            assertThat(machine.freeze().root()).as("after %s", step.entry().batch()).isEqualTo(step.root());
+            if (step.entry().index() % 20 == 0) {
+                machine = restored(machine);
+            }
+        }
+    }
+
+    @Test
+    void theFirstNewSessionEndsRevisionOneWhereverAReplicaWasRestored() throws Exception {
+        List<Step> steps = steps("ada2ab9");
+        GroupMachine steady = open(new MerkleState());
+        steps.subList(0, 300).forEach(step -> steady.apply(step.entry()));
+        GroupMachine restarted = restored(steady);
+        Bytes key = Bytes.wrap(new byte[32]);
+        // Only revision 2 refuses a nonce that names an index beyond the log.
+        Bytes nonce = Bundle.nonce(1_000, 1);
+        Bundle.Identity client = new Bundle.Identity(CONTEXT.cluster(), 0, Bundle.sessionId(key, nonce), key);
+        Batch batch = Batch.of(301, 0, 0, List.of(Bundle.open(client, nonce, 1_000, header -> Bytes.EMPTY)));
+        LogEntry first = LogChain.append(Hash.ZERO, 0, batch, CONTEXT);
+
+        assertThat(steady.apply(first).results()).singleElement().asString().contains("MALFORMED");
+        restarted.apply(first);
+        for (Step step : steps.subList(301, 360)) {
+            restarted = restored(restarted);
+            restarted.apply(step.entry());
+            steady.apply(step.entry());
+            assertThat(restarted.freeze().root()).isEqualTo(steady.freeze().root());
+        }
+    }
+
+    private static GroupMachine open(MerkleState state) throws MalformedException {
+        ServiceCatalog catalog = ServiceCatalog.onClassPath();
+        return new GroupMachine(CONTEXT, LIMITS, Settings.NONE, () -> catalog.mount(List.of("counter", "lock"), LIMITS), state);
+    }
+
+    private static GroupMachine restored(GroupMachine machine) throws MalformedException {
+        MerkleState copy = new MerkleState();
+        machine.freeze().view().scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {
+            copy.put(key, value);
+            return true;
+        });
+        return open(copy);
+    }
+
+    private static List<Step> steps(String release) throws IOException, MalformedException {
+        List<Step> steps = new ArrayList<>();
+        try (InputStream file = new GZIPInputStream(Files.newInputStream(Sample.STORED.resolve(release + "/executed.bin.gz")))) {
+            ByteReader in = new ByteReader(Bytes.wrap(file.readAllBytes()));
+            Hash previous = Hash.ZERO;
+            while (in.remaining() > 0) {
+                LogEntry entry = LogChain.append(previous, 0, Batch.decode(in.sized(in.remaining()), LIMITS), CONTEXT);
+                steps.add(new Step(entry, new Hash(in.raw(Hash.LENGTH))));
+                previous = entry.hash();
+            }
+        }
+        assertThat(steps).hasSizeGreaterThanOrEqualTo(600);
+        return steps;
+    }
+}
