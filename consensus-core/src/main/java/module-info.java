@@ -14,6 +14,7 @@ module io.concordat.core {
     exports io.concordat.crypto;
     exports io.concordat.error;
     exports io.concordat.protocol;
+    exports io.concordat.replica;
     exports io.concordat.runtime;
     exports io.concordat.transport;
     exports io.concordat.runtime.internal to

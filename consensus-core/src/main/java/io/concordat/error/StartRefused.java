@@ -3,7 +3,8 @@ package io.concordat.error;
 import org.jspecify.annotations.Nullable;
 
 /** A node cannot start: its directory belongs to another node, is damaged or in use, or settings are invalid. */
-public final class StartRefused extends Exception {
+@SuppressWarnings("deprecation")
+public final class StartRefused extends io.concordat.replica.StartRefused {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -17,6 +18,7 @@ public final class StartRefused extends Exception {
         this.code = code;
     }
 
+    @Override
     public ErrorCode code() {
         return code;
     }

@@ -3,7 +3,8 @@ package io.concordat.files;
 import io.concordat.error.ErrorCode;
 
 /** A file, key or value that cannot be used; the message is for the person who wrote it. */
-public final class ConfigRefused extends RuntimeException {
+@SuppressWarnings("deprecation")
+public final class ConfigRefused extends io.concordat.node.config.ConfigRefused {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -19,6 +20,7 @@ public final class ConfigRefused extends RuntimeException {
         return new ConfigRefused(ErrorCode.USAGE, message, expected);
     }
 
+    @Override
     public ErrorCode code() {
         return code;
     }
@@ -29,6 +31,7 @@ public final class ConfigRefused extends RuntimeException {
     }
 
     /** What would have been right; may be empty. */
+    @Override
     public String expected() {
         return expected;
     }

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -40,7 +41,7 @@ public final class Simulation {
         return new Simulation(new SimulationPlan(protocol), 1, 10);
     }
 
-    private Simulation with(Consumer<SimulationPlan> change) {
+    private Simulation changed(Consumer<SimulationPlan> change) {
         return new Simulation(plan.with(change), firstSeed, lastSeed);
     }
 
@@ -54,35 +55,35 @@ public final class Simulation {
 
     /** As {@link #machine}, with a model that checks the replies. */
     public Simulation workload(Workload other) {
-        return with(p -> p.workload = other);
+        return changed(p -> p.workload = other);
     }
 
     public Simulation nodes(int number) {
-        return with(p -> p.nodes = number);
+        return changed(p -> p.nodes = number);
     }
 
     public Simulation clients(int number) {
-        return with(p -> p.clients = number);
+        return changed(p -> p.clients = number);
     }
 
     /** How long faults happen, in virtual time. The recovery after them takes more. */
     public Simulation time(Duration virtual) {
-        return with(p -> p.nanos = virtual.toNanos());
+        return changed(p -> p.nanos = virtual.toNanos());
     }
 
     /** {@code all}, {@code none}, or names with commas between them, as on the command line. */
     public Simulation faults(String names) {
-        return with(p -> p.faults = FaultKind.parse(names));
+        return changed(p -> p.faults = FaultKind.parse(names));
     }
 
     /** Leaves out all faults but those with these numbers, which {@link SimulationResult#faultList} names. */
     public Simulation onlyFaults(Set<Integer> numbers) {
-        return with(p -> p.onlyFaults = Set.copyOf(numbers));
+        return changed(p -> p.onlyFaults = Set.copyOf(numbers));
     }
 
     /** The general adversary attacks only the messages with these names. {@link #fields} begin with them. */
     public Simulation onlyMessages(Set<String> names) {
-        return with(p -> p.onlyMessages = Set.copyOf(names));
+        return changed(p -> p.onlyMessages = Set.copyOf(names));
     }
 
     /** The paths of all fields that the adversaries of this simulation change, such as {@code Vote.statement.view}. */
@@ -126,21 +127,33 @@ public final class Simulation {
      * {@code upgrade} then changes the list of services.
      */
     public Simulation services(boolean hosted) {
-        return with(p -> p.services = hosted);
+        return changed(p -> p.services = hosted);
     }
 
     /** Settings of all nodes. Those that are not given here may be chosen by the seed. */
     public Simulation settings(Settings other) {
-        return with(p -> p.settings = other);
+        return changed(p -> p.settings = other);
     }
 
     /** False simulates {@code log.sync=false}, which no run with power cuts survives. */
     public Simulation sync(boolean synced) {
-        return with(p -> p.sync = synced);
+        return changed(p -> p.sync = synced);
     }
 
     public Simulation trace(Trace other) {
-        return with(p -> p.trace = other);
+        return changed(p -> p.trace = other);
+    }
+
+    /** @deprecated use {@link #trace} */
+    @Deprecated
+    public Simulation withTrace(Trace other) {
+        return trace(other);
+    }
+
+    /** @deprecated call the methods of this class directly */
+    @Deprecated
+    public Simulation with(UnaryOperator<Simulation> change) {
+        return change.apply(this);
     }
 
     /**
@@ -148,7 +161,7 @@ public final class Simulation {
      * them break every protocol: this shows that the invariants can fail.
      */
     public Simulation byzantine(int number, List<ByzantineBehaviour> choices) {
-        return with(p -> {
+        return changed(p -> {
             p.byzantineNodes = number;
             p.behaviours = List.copyOf(choices);
         });
@@ -161,16 +174,16 @@ public final class Simulation {
 
     /** Adds an enrolled client that sends anything. */
     public Simulation hostileClient(boolean added) {
-        return with(p -> p.hostileClient = added);
+        return changed(p -> p.hostileClient = added);
     }
 
     public Simulation signatures(Signatures others) {
-        return with(p -> p.signatures = others);
+        return changed(p -> p.signatures = others);
     }
 
     /** Every timer of every node expires this much too late, to the end of the run, as in a throttled container. */
     public Simulation timerDelay(Duration delay) {
-        return with(p -> p.lateNanos = delay.toNanos());
+        return changed(p -> p.lateNanos = delay.toNanos());
     }
 
     /**
@@ -180,7 +193,7 @@ public final class Simulation {
      * @param bytesPerSecond in one direction between two machines; 0 for no limit
      */
     public Simulation distance(Duration oneWay, long bytesPerSecond) {
-        return with(p -> {
+        return changed(p -> {
             p.delayNanos = oneWay.toNanos();
             p.bytesPerSecond = bytesPerSecond;
         });

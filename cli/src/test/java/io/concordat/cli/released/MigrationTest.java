@@ -24,7 +24,9 @@ class MigrationTest {
         try (Sample sample = new Sample("ada2ab9/alone-stopped", home)) {
             Path data = home.resolve("data");
             Path partial = Files.createDirectory(data.resolve(step));
-            assertThatThrownBy(sample::startAlone).isInstanceOf(StartRefused.class).hasMessageContaining(".part");
+            assertThatThrownBy(sample::startAlone)
+                    .isInstanceOf(StartRefused.class)
+                    .hasMessageContaining(".part");
             Files.delete(partial);
             Files.write(partial, new byte[1_024]);
             assertThat(OfflineVerify.verify(data, Limits.DEFAULTS).mismatches()).isEmpty();

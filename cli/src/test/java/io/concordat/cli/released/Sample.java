@@ -55,7 +55,11 @@ final class Sample implements AutoCloseable {
                 }
                 if (file.endsWith(ClusterFile.NAME)) {
                     AtomicInteger port = new AtomicInteger(firstPort);
-                    Files.writeString(file, Pattern.compile("-port = \\d+").matcher(Files.readString(file)).replaceAll(found -> "-port = " + port.getAndIncrement()));
+                    Files.writeString(
+                            file,
+                            Pattern.compile("-port = \\d+")
+                                    .matcher(Files.readString(file))
+                                    .replaceAll(found -> "-port = " + port.getAndIncrement()));
                 }
             }
         }
@@ -67,7 +71,9 @@ final class Sample implements AutoCloseable {
     }
 
     List<Path> homes() {
-        return IntStream.rangeClosed(1, name.contains("pbft") ? 4 : 3).mapToObj(node -> directory.resolve("node-" + node)).toList();
+        return IntStream.rangeClosed(1, name.contains("pbft") ? 4 : 3)
+                .mapToObj(node -> directory.resolve("node-" + node))
+                .toList();
     }
 
     void startCluster() throws StartRefused, IOException {
@@ -77,14 +83,17 @@ final class Sample implements AutoCloseable {
     }
 
     Node start(Path home) throws StartRefused, IOException {
-if (Files.notExists(home.resolve("client.toml"))) {
-// Nodes of format 1 were never embedded, so they got no client key.
-Files.copy(directory.resolve("client.toml"), home.resolve("client.toml")); }
+        if (Files.notExists(home.resolve("client.toml"))) {
+            // Nodes of format 1 were never embedded, so they got no client key.
+            Files.copy(directory.resolve("client.toml"), home.resolve("client.toml"));
+        }
         return start(Concordat.node(home));
     }
 
     private Node start(NodeBuilder builder) throws StartRefused {
-        Node node = (isFormatOne() ? builder : builder.host("orders", Orders::new)).set("client.timeout", "60s").start();
+        Node node = (isFormatOne() ? builder : builder.host("orders", Orders::new))
+                .set("client.timeout", "60s")
+                .start();
         running.add(node);
         return node;
     }
@@ -108,7 +117,8 @@ Files.copy(directory.resolve("client.toml"), home.resolve("client.toml")); }
 
     /** What the release printed when it granted the lock. */
     Map<String, Object> grant(String lock) throws IOException {
-        return JsonText.object(Files.readString(directory.resolve(lock + ".json")).strip());
+        return JsonText.object(
+                Files.readString(directory.resolve(lock + ".json")).strip());
     }
 
     void awaitEqualStates(String group) {
@@ -117,7 +127,11 @@ Files.copy(directory.resolve("client.toml"), home.resolve("client.toml")); }
             return rows.size() == homes().size()
                     && rows.stream().noneMatch(row -> row.containsKey("recovery"))
                     && String.valueOf(rows.get(0).get("stateHash")).matches("[0-9a-f]+")
-                    && rows.stream().map(row -> row.get("appliedIndex") + " " + row.get("stateHash")).distinct().count() == 1;
+                    && rows.stream()
+                                    .map(row -> row.get("appliedIndex") + " " + row.get("stateHash"))
+                                    .distinct()
+                                    .count()
+                            == 1;
         });
     }
 
@@ -135,7 +149,10 @@ Files.copy(directory.resolve("client.toml"), home.resolve("client.toml")); }
 
     /** Stops all nodes at once; they can be started again. */
     void stop() {
-        running.stream().map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start())).toList().forEach(CompletableFuture::join);
+        running.stream()
+                .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
         running.clear();
     }
 

@@ -23,11 +23,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Directories that releases have written open with every value. The README beside the samples lists their content. */
 class StoredDataTest {
     @ParameterizedTest
-    @ValueSource(strings = {"067ddcb0/raft-stopped", "067ddcb0/raft-killed", "067ddcb0/pbft-stopped", "067ddcb0/pbft-killed", "ada2ab9/raft-stopped", "ada2ab9/pbft-killed"})
+    @ValueSource(
+            strings = {
+                "067ddcb0/raft-stopped",
+                "067ddcb0/raft-killed",
+                "067ddcb0/pbft-stopped",
+                "067ddcb0/pbft-killed",
+                "ada2ab9/raft-stopped",
+                "ada2ab9/pbft-killed"
+            })
     void aClusterContinuesWithEveryValue(String name, @TempDir Path directory) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             if (name.contains("pbft")) {
-                Ran.json("verify", directory + "/receipt.json", "--keys", directory + "/cluster.toml").exits(0);
+                Ran.json("verify", directory + "/receipt.json", "--keys", directory + "/cluster.toml")
+                        .exits(0);
             }
             if (name.endsWith("killed") && !sample.isFormatOne()) {
                 // Unpacking has made copies, which format 2 detects.
@@ -41,7 +50,9 @@ class StoredDataTest {
             CounterClient counters = CounterClient.of(sample.firstNode().group("main"));
             assertThat(counters.add("hits", 1).get().orThrow()).isEqualTo(2);
             if (!sample.isFormatOne()) {
-                assertThat(counters.list("lasting", Bytes.EMPTY).get().entries()).singleElement().matches(counter -> counter.value() == 5 && counter.remainingNanos() > 0);
+                assertThat(counters.list("lasting", Bytes.EMPTY).get().entries())
+                        .singleElement()
+                        .matches(counter -> counter.value() == 5 && counter.remainingNanos() > 0);
                 assertThat(sample.run("limit take api").exits(0).object()).containsEntry("remaining", 57L);
                 assertOrders(sample.firstNode());
                 sample.awaitEqualStates("orders");
@@ -58,7 +69,13 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"067ddcb0/alone-stopped", "067ddcb0/alone-killed", "ada2ab9/alone-stopped", "ada2ab9/alone-killed"})
+    @ValueSource(
+            strings = {
+                "067ddcb0/alone-stopped",
+                "067ddcb0/alone-killed",
+                "ada2ab9/alone-stopped",
+                "ada2ab9/alone-killed"
+            })
     void aGroupOfOneContinuesWithEveryValue(String name, @TempDir Path directory) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.startAlone().group("notes").submit(Bytes.utf8("new")).get().orThrow();
@@ -66,7 +83,9 @@ class StoredDataTest {
             Node node = sample.startAlone();
             assertCounters(node);
             assertThat(node.group("notes").query(Bytes.EMPTY).get().orThrow().toUtf8())
-                    .isEqualTo(IntStream.range(0, Sample.VALUES).mapToObj(i -> i + ";").collect(joining("", "", "new")));
+                    .isEqualTo(IntStream.range(0, Sample.VALUES)
+                            .mapToObj(i -> i + ";")
+                            .collect(joining("", "", "new")));
             if (!sample.isFormatOne()) {
                 assertOrders(node);
             }
@@ -74,22 +93,32 @@ class StoredDataTest {
     }
 
     static void assertCounters(Node node) {
-        assertThat(CounterClient.of(node.group("main")).list("c", Bytes.EMPTY).join().entries())
+        assertThat(CounterClient.of(node.group("main"))
+                        .list("c", Bytes.EMPTY)
+                        .join()
+                        .entries())
                 .map(counter -> counter.name().toUtf8() + "=" + counter.value())
-                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, Sample.VALUES).mapToObj(i -> "c" + i + "=" + (1_000 + i)).toList());
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, Sample.VALUES)
+                        .mapToObj(i -> "c" + i + "=" + (1_000 + i))
+                        .toList());
     }
 
     private static void assertLocks(Sample sample) throws IOException {
         for (String lock : List.of("early", "late")) {
             Map<String, Object> grant = sample.grant(lock);
-            assertThat(sample.run("lock renew " + lock + " --session " + grant.get("session")).exits(0).object()).containsEntry("fence", grant.get("fence"));
+            assertThat(sample.run("lock renew " + lock + " --session " + grant.get("session"))
+                            .exits(0)
+                            .object())
+                    .containsEntry("fence", grant.get("fence"));
         }
         assertThat(sample.run("lock acquire freed --wait 0s").exits(0).object()).containsEntry("fence", 4L);
     }
 
     private static void assertOrders(Node node) throws MalformedException {
         Group orders = node.group("orders");
-        var replies = IntStream.range(0, Sample.VALUES).mapToObj(i -> orders.query(Orders.CODEC.requests().encode(new Orders.Find(Integer.toString(i))))).toList();
+        var replies = IntStream.range(0, Sample.VALUES)
+                .mapToObj(i -> orders.query(Orders.CODEC.requests().encode(new Orders.Find(Integer.toString(i)))))
+                .toList();
         for (int i = 0; i < Sample.VALUES; i++) {
             Bytes reply = replies.get(i).join().orThrow();
             Orders.Stored stored = Orders.CODEC.replies().decode(reply.slice(1, reply.length() - 1));

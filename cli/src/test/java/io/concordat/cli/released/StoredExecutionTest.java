@@ -42,7 +42,9 @@ class StoredExecutionTest {
         GroupMachine machine = open(new MerkleState());
         for (Step step : steps(release)) {
             machine.apply(step.entry());
-            assertThat(machine.freeze().root()).as("after %s", step.entry().batch()).isEqualTo(step.root());
+            assertThat(machine.freeze().root())
+                    .as("after %s", step.entry().batch())
+                    .isEqualTo(step.root());
             if (step.entry().index() % 20 == 0) {
                 machine = restored(machine);
             }
@@ -74,7 +76,8 @@ class StoredExecutionTest {
 
     private static GroupMachine open(MerkleState state) throws MalformedException {
         ServiceCatalog catalog = ServiceCatalog.onClassPath();
-        return new GroupMachine(CONTEXT, LIMITS, Settings.NONE, () -> catalog.mount(List.of("counter", "lock"), LIMITS), state);
+        return new GroupMachine(
+                CONTEXT, LIMITS, Settings.NONE, () -> catalog.mount(List.of("counter", "lock"), LIMITS), state);
     }
 
     private static GroupMachine restored(GroupMachine machine) throws MalformedException {
@@ -88,7 +91,8 @@ class StoredExecutionTest {
 
     private static List<Step> steps(String release) throws IOException, MalformedException {
         List<Step> steps = new ArrayList<>();
-        try (InputStream file = new GZIPInputStream(Files.newInputStream(Sample.STORED.resolve(release + "/executed.bin.gz")))) {
+        try (InputStream file =
+                new GZIPInputStream(Files.newInputStream(Sample.STORED.resolve(release + "/executed.bin.gz")))) {
             ByteReader in = new ByteReader(Bytes.wrap(file.readAllBytes()));
             Hash previous = Hash.ZERO;
             while (in.remaining() > 0) {

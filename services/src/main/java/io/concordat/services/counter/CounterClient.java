@@ -97,21 +97,24 @@ public final class CounterClient {
     }
 
     /** The outcome of a counter command or read. */
-    public sealed interface CounterResult {
+    @SuppressWarnings("deprecation")
+    public sealed interface CounterResult extends io.concordat.services.counter.CounterResult {
         /** The counter's value after the operation. */
-        record Value(long value) implements CounterResult {}
+        record Value(long value) implements CounterResult, io.concordat.services.counter.CounterResult.Value {}
 
         /**
          * Nothing was changed.
          *
          * @param found the current value, if the counter service refused the command; else null
          */
-        record Refused(String code, String message, @Nullable Long found) implements CounterResult {}
+        record Refused(String code, String message, @Nullable Long found)
+                implements CounterResult, io.concordat.services.counter.CounterResult.Refused {}
 
         /** It may have been executed, or may still be. */
-        record Unknown(String message) implements CounterResult {}
+        record Unknown(String message) implements CounterResult, io.concordat.services.counter.CounterResult.Unknown {}
 
         /** The value. Throws {@link OutcomeException} if the outcome is refused or unknown. */
+        @Override
         default long orThrow() {
             if (this instanceof Value value) {
                 return value.value();

@@ -29,7 +29,8 @@ public final class FencedResource<T> {
     }
 
     /** The resource was used with a later fence, so the lock of the caller is lost. */
-    public static final class StaleFenceException extends RuntimeException {
+    @SuppressWarnings("deprecation")
+    public static final class StaleFenceException extends io.concordat.services.lock.client.StaleFenceException {
         private static final long serialVersionUID = 1L;
 
         private final long fence;
@@ -41,10 +42,12 @@ public final class FencedResource<T> {
             this.newest = newest;
         }
 
+        @Override
         public long fence() {
             return fence;
         }
 
+        @Override
         public long newest() {
             return newest;
         }

@@ -5,7 +5,8 @@ import io.concordat.services.lock.LockMessages.LockReply;
 import java.util.List;
 
 /** A lock that was not acquired, or is no longer held. */
-public final class LockFailedException extends RuntimeException {
+@SuppressWarnings("deprecation")
+public final class LockFailedException extends io.concordat.services.lock.client.LockFailedException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -31,11 +32,13 @@ public final class LockFailedException extends RuntimeException {
      * LOCK_BUSY after the timeout, DEADLOCK, LOCK_MISMATCH, LOCK_LOST, NO_QUORUM (not executed), TIMEOUT (perhaps
      * executed; it is undone as soon as the cluster can be reached), or another refusal.
      */
+    @Override
     public ErrorCode code() {
         return code;
     }
 
     /** With DEADLOCK: each owner waits for the next one. Otherwise empty. */
+    @Override
     public List<LockReply.Step> cycle() {
         return cycle;
     }
