@@ -14,6 +14,8 @@ import io.concordat.services.ServiceLink;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -39,8 +41,11 @@ public final class ClientOptions {
             description = "The cluster's directory (else CONCORDAT_CLUSTER, else the nearest one upward).")
     private @Nullable Path cluster;
 
-    @Option(names = "--group", paramLabel = "NAME", description = "The group (default main).")
-    private String group = "main";
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "The group (default main; commands for operators cover all groups).")
+    private @Nullable String group;
 
     @Option(names = "--timeout", paramLabel = "TIME", description = "How long to try (default 5s).")
     private Duration timeout = Duration.ofSeconds(5);
@@ -50,7 +55,28 @@ public final class ClientOptions {
     }
 
     public String group() {
-        return group;
+        return group == null ? "main" : group;
+    }
+
+    /** The group that was named, or else all groups of {@code facts}. */
+    public List<String> groups(ClusterFile facts) {
+        return group == null
+                ? facts.groups().stream().map(ClusterFile.GroupEntry::name).toList()
+                : List.of(facts.group(group).name());
+    }
+
+    /** These options once for each of {@link #groups}. */
+    public List<ClientOptions> eachGroup() {
+        Path directory = directory();
+        List<ClientOptions> all = new ArrayList<>();
+        for (String name : groups(ClusterFile.read(directory.resolve(ClusterFile.NAME)))) {
+            ClientOptions one = new ClientOptions();
+            one.cluster = directory;
+            one.group = name;
+            one.timeout = timeout;
+            all.add(one);
+        }
+        return all;
     }
 
     public ClusterConnection connect() {
@@ -65,7 +91,7 @@ public final class ClientOptions {
     private ClusterConnection connect(String identity) {
         Path directory = directory();
         ClusterFile facts = ClusterFile.read(directory.resolve(ClusterFile.NAME));
-        return ClusterConnection.open(facts, ClientFile.read(directory.resolve(identity)), group);
+        return ClusterConnection.open(facts, ClientFile.read(directory.resolve(identity)), group());
     }
 
     public Path directory() {

@@ -1,23 +1,18 @@
 package io.concordat.cli.command;
 
-import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.client.Administration;
-import io.concordat.client.ClusterClient;
-import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.services.Services;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,14 +41,14 @@ public final class AdminCommands {
                             + " 8 the key is not an administrator's."
                 })
         int transfer(@Parameters(paramLabel = "NODE") int node, @Mixin ClientOptions target, @Mixin Output output) {
-            return administer(target, (connection, administration) -> {
+            Map<String, Map<String, Object>> led = administer(target, (connection, administration) -> {
                 connection.cluster().node(node);
                 Administration.Leadership now = ClientOptions.await(
                         administration.transferLeadership(node, target.timeout()), target.timeout());
-                output.result(
-                        Json.object("leader", now.leader(), "term", now.term()),
-                        "node " + now.leader() + " leads term " + now.term());
+                return Json.object("leader", now.leader(), "term", now.term());
             });
+            report(output, led, now -> "node " + now.get("leader") + " leads term " + now.get("term"));
+            return 0;
         }
     }
 
@@ -81,40 +76,22 @@ public final class AdminCommands {
                         boolean all,
                 @Mixin ClientOptions target,
                 @Mixin Output output) {
-            return administer(target, (connection, administration) -> {
-                if (!all) {
-                    long index =
-                            ClientOptions.await(administration.saveSnapshot(0, target.timeout()), target.timeout());
-                    output.result(Map.of("index", index), "snapshot at index " + index);
-                    return;
-                }
-                TreeMap<Integer, CompletableFuture<Long>> asked = new TreeMap<>();
-                for (int node : connection.client().nodes()) {
-                    awaitCaughtUp(connection.client(), node, target.timeout());
-                }
-                for (int node : connection.client().nodes()) {
-                    asked.put(node, administration.saveSnapshot(node, target.timeout()));
-                }
+            if (all) {
                 List<Map<String, Object>> rows = new ArrayList<>();
-                asked.forEach((node, index) ->
-                        rows.add(Json.object("index", ClientOptions.await(index, target.timeout()), "node", node)));
+                administer(target, (connection, administration) -> AllSnapshots.save(connection, target.timeout()))
+                        .forEach((group, saved) -> saved.forEach(
+                                (node, index) -> rows.add(Json.object("index", index, "node", node, "group", group))));
                 output.list(rows);
-            });
-        }
-
-        /** A Raft follower executes a query, even one that fails, only after all acknowledged commands. */
-        private static void awaitCaughtUp(ClusterClient client, int node, Duration timeout) {
-            Outcome read = ClientOptions.awaitRead(client.query(Services.prefix("health"), node, timeout), timeout);
-            String failure = "node " + node + " has not caught up with a leader, so no snapshot was written: ";
-            if (read instanceof Outcome.Refused refused && !refused.code().equals(ErrorCode.FAILED.name())) {
-                CommandFailed cause = CommandFailed.of(refused.code(), refused.message());
-                throw cause.exit() == ErrorCode.WRONG_IDENTITY.exit()
-                        ? cause
-                        : CommandFailed.of(ErrorCode.NO_QUORUM.name(), failure + refused.message());
+            } else {
+                Map<String, Map<String, Object>> saved = administer(
+                        target,
+                        (connection, administration) -> Json.object(
+                                "index",
+                                ClientOptions.await(
+                                        administration.saveSnapshot(0, target.timeout()), target.timeout())));
+                report(output, saved, one -> "snapshot at index " + one.get("index"));
             }
-            if (read instanceof Outcome.Unknown unknown) {
-                throw CommandFailed.of(ErrorCode.NO_QUORUM.name(), failure + unknown.message());
-            }
+            return 0;
         }
     }
 
@@ -145,15 +122,18 @@ public final class AdminCommands {
                 @Mixin ClientOptions target,
                 @Mixin Output output) {
             Bytes parsed = parsed(id);
-            return administer(target, (connection, administration) -> {
+            Map<String, Integer> counts = administer(target, (connection, administration) -> {
                 int ended = 0;
                 int more;
                 do {
                     more = ClientOptions.await(administration.endSessions(parsed, target.timeout()), target.timeout());
                     ended += more;
                 } while (more > 0 && parsed.length() == KEY_BYTES);
-                output.result(Map.of("ended", ended), ended + (ended == 1 ? " session" : " sessions") + " ended");
+                return ended;
             });
+            int ended = counts.values().stream().mapToInt(Integer::intValue).sum();
+            output.result(Map.of("ended", ended), ended + (ended == 1 ? " session" : " sessions") + " ended");
+            return 0;
         }
 
         private static Bytes parsed(String hex) {
@@ -164,10 +144,27 @@ public final class AdminCommands {
         }
     }
 
-    private static int administer(ClientOptions target, BiConsumer<ClusterConnection, Administration> task) {
-        try (ClusterConnection connection = target.connectAsAdmin()) {
-            task.accept(connection, Administration.through(connection.client()));
-            return 0;
+    private static <T> Map<String, T> administer(
+            ClientOptions target, BiFunction<ClusterConnection, Administration, T> task) {
+        return EachGroup.run(target, group -> {
+            try (ClusterConnection connection = group.connectAsAdmin()) {
+                return task.apply(connection, Administration.through(connection.client()));
+            }
+        });
+    }
+
+    /** Scripts read one object: the result of the first group, with those of all groups under "groups". */
+    private static void report(
+            Output output, Map<String, Map<String, Object>> groups, Function<Map<String, Object>, String> text) {
+        Map<String, Object> first =
+                new LinkedHashMap<>(groups.values().iterator().next());
+        if (groups.size() == 1) {
+            output.result(first, text.apply(first));
+            return;
         }
+        first.put("groups", groups);
+        List<String> lines = new ArrayList<>();
+        groups.forEach((group, result) -> lines.add("group " + group + ": " + text.apply(result)));
+        output.result(first, String.join("\n", lines));
     }
 }

@@ -8,6 +8,7 @@ import io.concordat.remote.ClusterConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -48,6 +49,11 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
         return now;
     }
 
+    /** Cheap for the nodes, and answered also while a state machine is blocked. */
+    static ClusterStatus withoutHashes(ClusterClient client, Duration timeout) {
+        return new ClusterStatus(new TreeMap<>()).again(client, client.nodes(), Long.MAX_VALUE, Duration.ZERO, timeout);
+    }
+
     /** Asks {@code nodes} once more, and keeps the last answers of the others. */
     private ClusterStatus again(
             ClusterClient client, List<Integer> nodes, long index, Duration wait, Duration timeout) {
@@ -86,10 +92,17 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
         return states.entrySet().stream()
                 .filter(e -> e.getValue().size() > 1)
                 .map(e -> "replicas have different states at index " + e.getKey() + ": nodes "
-                        + e.getValue().values() + ". Stop the nodes of the minority, move their data"
-                        + " directories aside and start them with empty ones: the others fill them again")
+                        + e.getValue().values() + ". " + advice(e.getValue().values()))
                 .findFirst()
                 .orElse(null);
+    }
+
+    private String advice(Collection<List<Integer>> equal) {
+        return equal.stream().anyMatch(nodes -> 2 * nodes.size() > answers.size())
+                ? "Stop the nodes of the minority, move their data directories aside and start them with empty ones:"
+                        + " the others fill them again"
+                : "No state has a majority, so the state machine or its codec is probably not deterministic."
+                        + " Correct that first, and keep all data directories";
     }
 
     private boolean agreesOnIndex() {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** What every node reports. */
 @Command(
         name = "status",
-        description = "One line per node: role, term, indexes, state hash, metrics.",
+        description = "One line per node and group: role, term, indexes, state hash, readiness, metrics.",
         footer = {
             "",
             "Examples:",
@@ -41,26 +41,51 @@ public final class StatusCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        try (ClusterConnection connection = target.connect()) {
-            while (true) {
-                ClusterStatus status = ClusterStatus.ask(connection, target.timeout());
-                Map<Integer, Integer> evidence = evidence(connection, status);
-                List<Map<String, Object>> rows = new ArrayList<>();
-                status.answers().forEach((node, answer) -> rows.add(row(node, answer, evidence.get(node))));
-                output.named(rows);
-                String divergence = status.divergence();
+        while (true) {
+            Map<String, Report> groups = EachGroup.run(target, StatusCommand::ask);
+            output.named(rows(groups));
+            List<String> differing = new ArrayList<>();
+            groups.forEach((group, report) -> {
+                String divergence = report.status().divergence();
                 if (divergence != null) {
-                    throw new CommandFailed(ErrorCode.VERIFICATION_FAILED, divergence, "");
+                    differing.add("group " + group + ": " + divergence);
                 }
-                if (!watch) {
-                    return status.reachable() > 0 ? 0 : ErrorCode.NO_QUORUM.exit();
-                }
-                LockSupport.parkNanos(WATCH_NANOS);
-                if (Thread.interrupted()) {
-                    return 0;
-                }
+            });
+            if (!differing.isEmpty()) {
+                throw new CommandFailed(ErrorCode.VERIFICATION_FAILED, String.join("; ", differing), "");
+            }
+            if (!watch) {
+                return groups.values().stream()
+                                .anyMatch(report -> report.status().reachable() > 0)
+                        ? 0
+                        : ErrorCode.NO_QUORUM.exit();
+            }
+            LockSupport.parkNanos(WATCH_NANOS);
+            if (Thread.interrupted()) {
+                return 0;
             }
         }
+    }
+
+    private record Report(ClusterStatus status, Map<Integer, Integer> evidence) {}
+
+    private static Report ask(ClientOptions group) {
+        try (ClusterConnection connection = group.connect()) {
+            ClusterStatus status = ClusterStatus.ask(connection, group.timeout());
+            return new Report(status, evidence(connection, status));
+        }
+    }
+
+    private static List<Map<String, Object>> rows(Map<String, Report> groups) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        groups.forEach((group, report) -> report.status().answers().forEach((node, answer) -> {
+            Map<String, Object> row = row(node, answer, report.evidence().get(node));
+            if (groups.size() > 1) {
+                row.put("group", group);
+            }
+            rows.add(row);
+        }));
+        return rows;
     }
 
     /** How many pieces of evidence each node that answers keeps. */
@@ -115,36 +140,49 @@ public final class StatusCommand extends ClientCommand {
         if (evidence != null) {
             row.put("evidence", evidence);
         }
+        if (status.getReadyKnown()) {
+            row.put("ready", status.getConditionsCount() == 0);
+        }
+        if (status.getConditionsCount() > 0) {
+            row.put("conditions", status.getConditionsMap());
+        }
         return row;
     }
 
-    /**
-     * Whether the cluster accepts a write. It is asked to open a session: on a full disk, for example, reads succeed
-     * and writes do not. The session is closed again.
-     */
+    /** Whether all groups accept a write; see {@link GroupHealth}. */
     @Command(
             name = "health",
-            description = "Exit 0 while a write would be accepted, else 3 and why. Opens and closes a session to know.",
+            description = "Exit 0 while every group accepts a write and has equal states, else 3 and why.",
             footer = {"", "Example:", "  concordat health --timeout 1s && echo ready"})
     public static final class HealthCommand extends ClientCommand {
-        private static final Duration SESSION = Duration.ofSeconds(10);
-
         @Override
         public Integer call() {
-            try (ClusterConnection connection = target.connect()) {
-                ClientOptions.close(ClientOptions.await(
-                        connection.client().openSession(SESSION, target.timeout()), target.timeout()));
-                output.result(Map.of("healthy", true), "healthy");
-                return 0;
-            } catch (CommandFailed e) {
-                if (e.exit() != ErrorCode.NO_QUORUM.exit() && e.exit() != ErrorCode.TIMEOUT.exit()) {
-                    throw e;
+            Map<String, GroupHealth> groups = EachGroup.run(target, GroupHealth::ask);
+            Map<String, Object> result = Json.object("healthy", true);
+            List<String> failures = new ArrayList<>();
+            List<GroupHealth.Reported> conditions = new ArrayList<>();
+            groups.forEach((group, health) -> {
+                conditions.addAll(health.conditions());
+                CommandFailed failure = health.failure();
+                if (failure != null) {
+                    failures.add((groups.size() > 1 ? "group " + group + ": " : "") + failure.getMessage());
+                    result.put("healthy", false);
+                    result.putIfAbsent("reason", failure.code());
+                    result.put("message", String.join("; ", failures));
                 }
-                output.result(
-                        Json.object("healthy", false, "reason", e.code(), "message", String.valueOf(e.getMessage())),
-                        "not healthy: " + e.code() + ": " + e.getMessage());
-                return ErrorCode.NO_QUORUM.exit();
+            });
+            StringBuilder text = new StringBuilder(
+                    failures.isEmpty()
+                            ? "healthy"
+                            : "not healthy: " + result.get("reason") + ": " + result.get("message"));
+            if (!conditions.isEmpty()) {
+                result.put(
+                        "conditions",
+                        conditions.stream().map(GroupHealth.Reported::json).toList());
+                conditions.forEach(condition -> text.append("\n  ").append(condition));
             }
+            output.result(result, text.toString());
+            return failures.isEmpty() ? 0 : ErrorCode.NO_QUORUM.exit();
         }
     }
 }

@@ -46,7 +46,9 @@ import picocli.CommandLine.Parameters;
 public final class EvidenceCommand {
     @Command(name = "ls", description = "One line per piece: who signed both, in which view, and who keeps it.")
     void ls(@Mixin Source source, @Mixin ClientOptions target, @Mixin Output output) throws IOException {
-        output.list(Collected.from(source.node, target).list());
+        output.list(Collected.from(source.node, target).stream()
+                .flatMap(group -> group.list().stream())
+                .toList());
     }
 
     @Command(
@@ -58,7 +60,9 @@ public final class EvidenceCommand {
             @Mixin ClientOptions target,
             @Mixin Output output)
             throws IOException {
-        List<String> lines = Collected.from(source.node, target).export();
+        List<String> lines = Collected.from(source.node, target).stream()
+                .flatMap(group -> group.export().stream())
+                .toList();
         if (!lines.isEmpty()) {
             Files.write(file, lines);
         }
@@ -76,32 +80,42 @@ public final class EvidenceCommand {
         private @Nullable Path node;
     }
 
-    /** The evidence of one cluster that holds, each piece once, with the nodes that keep it. */
+    /** The evidence of one group that holds, each piece once, with the nodes that keep it. */
     private static final class Collected {
         private final ClusterFile cluster;
+        private final String group;
         private final ProofRules rules;
         private final ProofContext proofContext;
         private final Map<Evidence, TreeSet<Integer>> keepers = new LinkedHashMap<>();
 
         private Collected(ClusterFile cluster, String group) {
             this.cluster = cluster;
+            this.group = group;
             this.rules = Protocols.named(cluster.protocol()).proofs();
             this.proofContext =
                     ProofFile.proofContext(cluster, cluster.group(group).id());
         }
 
         /** From a stopped node's directory, or from the whole cluster when {@code home} is null. */
-        static Collected from(@Nullable Path home, ClientOptions target) throws IOException {
+        static List<Collected> from(@Nullable Path home, ClientOptions target) throws IOException {
+            List<Collected> all = new ArrayList<>();
             if (home != null) {
-                Collected found = new Collected(ClusterFile.read(home.resolve(ClusterFile.NAME)), target.group());
-                found.read(home);
-                return found;
+                ClusterFile cluster = ClusterFile.read(home.resolve(ClusterFile.NAME));
+                for (String group : target.groups(cluster)) {
+                    Collected found = new Collected(cluster, group);
+                    found.read(home);
+                    all.add(found);
+                }
+                return all;
             }
-            try (ClusterConnection connection = target.connect()) {
-                Collected found = new Collected(connection.cluster(), target.group());
-                found.ask(connection, target);
-                return found;
+            for (ClientOptions one : target.eachGroup()) {
+                try (ClusterConnection connection = one.connect()) {
+                    Collected found = new Collected(connection.cluster(), one.group());
+                    found.ask(connection, one);
+                    all.add(found);
+                }
             }
+            return all;
         }
 
         /** Asks all nodes, and reads the directory of a node that does not answer. */
@@ -158,6 +172,7 @@ public final class EvidenceCommand {
                 row.put("one", evidence.one().digest().toHex());
                 row.put("other", evidence.other().digest().toHex());
                 row.put("keptBy", List.copyOf(nodes));
+                row.put("group", group);
                 rows.add(row);
             });
             return rows;

@@ -1,0 +1,125 @@
+package io.concordat.cli.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.Concordat;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Node;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.cli.Ran;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.PortAllocator;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands for operators cover all groups unless one is named. */
+class AllGroupsTest {
+    private final Path home;
+    private final List<Node> nodes = new ArrayList<>();
+    private final CompletableFuture<Void> fourthMayExecute = new CompletableFuture<>();
+
+    AllGroupsTest(@TempDir Path home) {
+        this.home = home;
+    }
+
+    /** An empty command stores the number of the member, so that the states differ. */
+    private final class Seats implements StateMachine {
+        private final int member;
+        private @Nullable KeyedState state;
+
+        Seats(int member) {
+            this.member = member;
+        }
+
+        @Override
+        public void open(KeyedState opened) {
+            state = opened;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            if (member == 4) {
+                fourthMayExecute.join();
+            }
+            Objects.requireNonNull(state)
+                    .put(Bytes.utf8("k"), command.bytes().isEmpty() ? Bytes.utf8("member " + member) : command.bytes());
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            throw new IllegalArgumentException("not a query of this machine");
+        }
+    }
+
+    private void start(String protocol, int members) throws Exception {
+        Map<String, String> settings = Map.of("groups", "seats", "pbft.checkpoint-interval", "8", "tls", "false");
+        new ClusterInit(
+                        home,
+                        protocol,
+                        members,
+                        List.of("127.0.0.1"),
+                        PortAllocator.freeRun(10 * members),
+                        settings,
+                        false)
+                .write();
+        for (int id = 1; id <= members; id++) {
+            int member = id;
+            nodes.add(Concordat.node(home.resolve("node-" + id))
+                    .host("seats", () -> new Seats(member))
+                    .start());
+        }
+        run("health --timeout 30s").exits(0);
+    }
+
+    private Ran run(String command) {
+        return Ran.json((command + " --cluster " + home).split(" ", -1));
+    }
+
+    @AfterEach
+    void stop() {
+        fourthMayExecute.complete(null);
+        nodes.forEach(Node::close);
+    }
+
+    @Test
+    void snapshotsTransfersAndStatusReachEveryGroup() throws Exception {
+        start("raft", 3);
+        assertThat(run("snapshot save --all --timeout 30s").exits(0).objects())
+                .extracting(row -> row.get("group"))
+                .containsExactly("main", "main", "main", "seats", "seats", "seats");
+        Map<String, Object> led =
+                run("leader transfer 2 --timeout 30s").exits(0).object();
+        assertThat(led).containsEntry("leader", 2L);
+        assertThat(String.valueOf(led.get("groups"))).contains("seats={leader=2");
+
+        nodes.get(0).group("seats").submit(Bytes.EMPTY).join().orThrow();
+        assertThat(run("status --group main").exits(0).objects()).hasSize(3);
+        assertThat(run("status").exits(7).error().toString()).contains("group seats", "No state has a majority");
+    }
+
+    @Test
+    void snapshotsOfAllPbftReplicasWaitForALaggingOne() throws Exception {
+        start("pbft", 4);
+        nodes.get(0).group("seats").submit(Bytes.utf8("x")).join().orThrow();
+        assertThat(run("snapshot save --all --group seats --timeout 1s")
+                        .exits(3)
+                        .error()
+                        .toString())
+                .contains("has not caught up");
+
+        fourthMayExecute.complete(null);
+        assertThat(run("snapshot save --all --timeout 30s").exits(0).objects()).hasSize(8);
+    }
+}
