@@ -1,7 +1,12 @@
 /** Sessions, leader finding, retries and quorums of replies, over any transport. */
+@SuppressWarnings("module") // the modules after "to" are built later
 module io.concordat.client {
     requires transitive io.concordat.core;
     requires com.google.protobuf;
+    requires org.slf4j;
 
     exports io.concordat.client;
+    exports io.concordat.client.internal to
+            io.concordat.remote,
+            io.concordat.services;
 }

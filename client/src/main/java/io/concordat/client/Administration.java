@@ -4,6 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.Messages.Answer;
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,7 @@ public final class Administration {
      * with TRANSFER_FAILED after an election timeout.
      */
     public CompletableFuture<Leadership> transferLeadership(int node, Duration timeout) {
-        return ask(0, TRANSFER, node, timeout).thenApply(done -> new Leadership(done.leader(), done.term()));
+        return Futures.map(ask(0, TRANSFER, node, timeout), done -> new Leadership(done.leader(), done.term()));
     }
 
     /**
@@ -43,7 +44,26 @@ public final class Administration {
      * wait.
      */
     public CompletableFuture<Long> saveSnapshot(int node, Duration timeout) {
-        return ask(node, SNAPSHOT, node, timeout).thenApply(Answer.AdminAnswer::index);
+        if (node != 0 && !client.nodes().contains(node)) {
+            return CompletableFuture.failedFuture(
+                    new ClientException(ErrorCode.NO_SUCH_NODE, "node " + node + " is none of " + client.nodes()));
+        }
+        return Futures.map(ask(node, SNAPSHOT, node, timeout), Answer.AdminAnswer::index);
+    }
+
+    /** As {@link #saveSnapshot(int, Duration)}, but not before {@code node} has executed the batch {@code index}. */
+    public CompletableFuture<Long> saveSnapshot(int node, long index, Duration timeout) {
+        long by = client.deadline(timeout);
+        return client.status(node, index, timeout).thenCompose(status -> {
+            Duration left = Duration.ofNanos(by - client.now());
+            if (status.getAppliedIndex() >= index) {
+                return saveSnapshot(node, left);
+            }
+            if (left.isNegative()) {
+                throw new ClientException(ErrorCode.NOT_READY, "node " + node + " has not reached index " + index);
+            }
+            return saveSnapshot(node, index, left);
+        });
     }
 
     /**
@@ -51,31 +71,35 @@ public final class Administration {
      * locks. Completes with the number of ended sessions.
      */
     public CompletableFuture<Integer> endSessions(Bytes sessionOrKey, Duration timeout) {
+        if (sessionOrKey.length() != 16 && sessionOrKey.length() != 32) {
+            return CompletableFuture.failedFuture(new ClientException(
+                    ErrorCode.MALFORMED,
+                    "a session id has 16 bytes and a client key 32, not " + sessionOrKey.length()));
+        }
         return endSessions(sessionOrKey, 0, client.deadline(timeout));
     }
 
     /** If the group no longer accepts {@code index}, it returns a newer one, and the request is repeated with that. */
     private CompletableFuture<Integer> endSessions(Bytes sessionOrKey, long index, long by) {
-        return client.ask(0, by, id -> Messages.end(client, id, index, sessionOrKey, client.timeoutMillis(by)))
-                .thenCompose(answer -> {
-                    Answer.QueryAnswer done = (Answer.QueryAnswer) answer;
-                    done.failure().orThrow();
-                    try {
-                        ByteReader in = new ByteReader(done.bytes());
-                        int ended = in.u32();
-                        long newer = in.u64();
-                        return newer == 0
-                                ? CompletableFuture.completedFuture(ended)
-                                : endSessions(sessionOrKey, newer, by);
-                    } catch (MalformedException e) {
-                        throw new ClientException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
-                    }
-                });
+        CompletableFuture<Answer> asked =
+                client.ask(0, by, id -> Messages.end(client, id, index, sessionOrKey, client.timeoutMillis(by)));
+        return Futures.cancelling(asked, asked.thenCompose(answer -> {
+            Answer.QueryAnswer done = (Answer.QueryAnswer) answer;
+            done.failure().orThrow();
+            try {
+                ByteReader in = new ByteReader(done.bytes());
+                int ended = in.u32();
+                long newer = in.u64();
+                return newer == 0 ? CompletableFuture.completedFuture(ended) : endSessions(sessionOrKey, newer, by);
+            } catch (MalformedException e) {
+                throw new ClientException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
+            }
+        }));
     }
 
     private CompletableFuture<Answer.AdminAnswer> ask(int asked, int operation, int node, Duration timeout) {
         IdempotentRequests.FrameFactory question = id -> Messages.admin(client.setup.group(), id, operation, node);
-        return client.ask(asked, client.deadline(timeout), question).thenApply(answer -> {
+        return Futures.map(client.ask(asked, client.deadline(timeout), question), answer -> {
             Answer.AdminAnswer done = (Answer.AdminAnswer) answer;
             done.failure().orThrow();
             return done;

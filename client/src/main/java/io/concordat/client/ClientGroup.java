@@ -3,10 +3,9 @@ package io.concordat.client;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
  * A {@link Group} over one client session, which is opened at the first command and again after it was lost.
@@ -54,43 +53,16 @@ public final class ClientGroup implements Group {
 
     @Override
     public CompletableFuture<Outcome> submit(Bytes command) {
-        return sessions.current().submit(command, timeout).thenCompose(outcome -> again(command, outcome));
+        return sessions.submit(command, timeout);
     }
 
-    /**
-     * SESSION_UNKNOWN means that the command was not executed, so a new session may execute it. One retry is enough.
-     */
-    private CompletableFuture<Outcome> again(Bytes command, Outcome outcome) {
-        return outcome instanceof Outcome.Refused refused && refused.code().equals(ErrorCode.SESSION_UNKNOWN.name())
-                ? sessions.current().submit(command, timeout)
-                : CompletableFuture.completedFuture(outcome);
+    @Override
+    public AutoCloseable onEvent(Consumer<Bytes> receiver, Runnable lost) {
+        return sessions.onEvent(receiver, lost);
     }
 
     @Override
     public CompletableFuture<Outcome> query(Bytes query) {
         return client().query(query, readsAt, timeout);
-    }
-
-    private static final class SharedSession {
-        private final ClusterClient client;
-        private final Duration timeToLive;
-        /** All callers share the session, so it has a time of its own to open. Commands have theirs. */
-        private static final Duration OPENING = Duration.ofSeconds(30);
-
-        private @Nullable ClientSession session;
-
-        SharedSession(ClusterClient client, Duration timeToLive) {
-            this.client = client;
-            this.timeToLive = timeToLive;
-        }
-
-        synchronized ClientSession current() {
-            ClientSession current = session;
-            if (current == null || !current.usable()) {
-                current = client.startSession(timeToLive, OPENING, ClientSession.Listener.NONE);
-                session = current;
-            }
-            return current;
-        }
     }
 }

@@ -4,23 +4,21 @@ import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.client.CommandWindow.Delivery;
 import io.concordat.client.CommandWindow.PendingCommand;
 import io.concordat.client.CommandWindow.Submissions;
 import io.concordat.client.FlowControl.InFlight;
 import io.concordat.client.FlowControl.SessionBackoff;
-import io.concordat.client.FlowControl.WakeUp;
 import io.concordat.client.Messages.Answer;
+import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.Futures;
+import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +30,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientSession {
     private static final int MAX_IN_FLIGHT = 2;
+    private static final long ACKNOWLEDGE_NANOS = 20_000_000;
+    /** An acknowledgement deletes the receipt, which the owner of a session may still want to fetch. */
+    private static final long RECEIPT_NANOS = 5_000_000_000L;
+
+    /** Who uses a session. */
+    enum Use {
+        /** A caller that has waited for it to open. */
+        EXPLICIT,
+        /** Callers that submit while it opens, and start another one after SESSION_UNKNOWN. */
+        ON_DEMAND,
+        /** One command, whose reply is not acknowledged so that its receipt stays available. */
+        RECEIPT
+    }
 
     private final ClusterClient client;
-    private final Listener listener;
+    private final Use use;
     private final EventInbox events;
     private final Submissions submissions = new Submissions();
-    private final Delivery delivery;
+    final Delivery delivery;
     private final AtomicLong held = new AtomicLong();
     private final CommandWindow window;
     final SessionControl control;
@@ -51,16 +62,23 @@ public final class ClientSession {
     private boolean goBack;
     private int failures;
     private final SessionBackoff backoff;
-    private ErrorCode lastRefusal = ErrorCode.NO_QUORUM;
+    /** The last request to retry later, unless something has succeeded since. */
+    private Answer.@Nullable Failure lastRefusal;
+    /** Whether the session must register at a new leader at once, to receive its events. */
+    volatile boolean awaitsEvents;
+    /** Another client may take the session over, so it outlives this one. */
+    private volatile boolean handedOver;
+
     private volatile Outcome.@Nullable Refused ended;
     /** Null until the session is started. */
     volatile @Nullable Bytes id;
 
-    ClientSession(ClusterClient client, long timeToLive, long openBy, Listener listener) {
+    ClientSession(ClusterClient client, long timeToLive, long openBy, Listener listener, Use use) {
         this.client = client;
-        this.listener = listener;
-        this.events = new EventInbox(listener, client::deliver);
-        this.delivery = new Delivery(client, submissions, this::pump);
+        this.use = use;
+        this.awaitsEvents = listener != Listener.NONE;
+        this.events = new EventInbox(listener::event, listener::lost, client::deliver);
+        this.delivery = new Delivery(client.loop, client::deliver, submissions, this::pump);
         this.window = new CommandWindow(client.setup.limits(), held);
         this.flow = client.flow;
         this.backoff = new SessionBackoff(client);
@@ -77,8 +95,12 @@ public final class ClientSession {
         return known;
     }
 
-    /** 16 bytes with which another client of the same key can take over this session. Valid once it is open. */
+    /**
+     * 16 bytes with which another client of the same key can take over this session. Valid once it is open. After this
+     * call the session is not ended with its client.
+     */
     public Bytes nonce() {
+        handedOver = true;
         return control.nonce;
     }
 
@@ -95,20 +117,40 @@ public final class ClientSession {
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
         int size = command.length() + CommandWindow.OVERHEAD;
         if (command.length() > client.setup.limits().bundleBytes() - 4) {
-            return refused(ErrorCode.MALFORMED, "a command of " + command.length() + " bytes does not fit a bundle");
+            return refused(
+                    ErrorCode.MALFORMED,
+                    "a command of " + command.length() + " bytes does not fit a bundle; limits.bundle-bytes is "
+                            + client.setup.limits().bundleBytes());
         }
         if (control.closing) {
             return refused(ErrorCode.SESSION_UNKNOWN, "the session was closed");
         }
         if (held.addAndGet(size) > client.setup.limits().pendingBytes()) {
             held.addAndGet(-size);
-            return refused(ErrorCode.BUSY, "this session has too many bytes waiting");
+            return refused(ErrorCode.BUSY, "this session has too many bytes waiting; see limits.pending-bytes");
         }
         PendingCommand pending = new PendingCommand(command, client.deadline(timeout));
         if (submissions.push(pending) && !delivery.isHere()) {
             client.loop.execute(this::pump);
         }
         return pending;
+    }
+
+    /** As {@link ServiceContext#submit}. */
+    CompletableFuture<Outcome> submit(Bytes command, Duration timeout, Duration inOutage) {
+        long began = client.now();
+        CompletableFuture<Outcome> outcome = submit(command, timeout);
+        if (inOutage.compareTo(timeout) < 0 && outcome instanceof PendingCommand pending) {
+            Loop.Timer timer = client.loop.schedule(Durations.nanos(inOutage), () -> {
+                if (ended == null && client.errors.noQuorumSince(began)) {
+                    pending.deadline = client.now();
+                    expire(pending.deadline);
+                    pump();
+                }
+            });
+            Futures.whenDone(outcome, timer::cancel);
+        }
+        return outcome;
     }
 
     /**
@@ -126,7 +168,16 @@ public final class ClientSession {
                 pump();
             }
         });
-        return control.closed;
+        return control.closed.copy();
+    }
+
+    /** No caller has this session. One that was taken over stays in the group for its other clients. */
+    void abandon() {
+        client.loop.execute(() -> {
+            if (!leave(giveUpAt())) {
+                end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was given up"));
+            }
+        });
     }
 
     private static CompletableFuture<Outcome> refused(ErrorCode code, String message) {
@@ -134,6 +185,27 @@ public final class ClientSession {
     }
 
     // Package-private methods run on the client's loop.
+
+    /** The client closes. Returns whether this session ends with it. */
+    boolean leave(long deadline) {
+        if (!control.closing && (handedOver || control.resumes)) {
+            return false;
+        }
+        control.closeIsOptional |= !control.closing;
+        control.closing = true;
+        control.closeBy(deadline);
+        pump();
+        return true;
+    }
+
+    boolean hasEnded() {
+        return ended != null;
+    }
+
+    private void enqueue(PendingCommand command) {
+        window.enqueue(command);
+        control.keepOpeningUntil(command.deadline);
+    }
 
     /** Whether the answer may contain something that this session does not have yet. */
     boolean expects(Answer answer) {
@@ -154,10 +226,14 @@ public final class ClientSession {
         Outcome.Refused end = ended;
         // CLOSE must not overtake a command that was submitted before it.
         if (!delivery.isUnderWay() || end != null || control.closing) {
-            submissions.drain(window::enqueue);
+            submissions.drain(this::enqueue);
         }
         if (end != null) {
             delivery.deliver(window.abandon(end));
+            return;
+        }
+        if (control.closing && !control.announced && window.isEmpty()) {
+            end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was closed"));
             return;
         }
         bytesInFlight = flow.answered(bytesInFlight, inFlight);
@@ -173,14 +249,14 @@ public final class ClientSession {
 
     private void pump(boolean all) {
         if (all) {
-            submissions.drain(window::enqueue);
+            submissions.drain(this::enqueue);
         }
         pump();
     }
 
     private void sendWhatIsDue() {
         boolean commands = control.isOpen && !goBack && inFlight.size() < MAX_IN_FLIGHT && window.hasUnsent();
-        Bundle due = control.due(window, events.acknowledged());
+        Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
         if (!commands && due == null) {
             return;
         }
@@ -189,7 +265,8 @@ public final class ClientSession {
             return;
         }
         if (due != null) {
-            leader.send(frame(due, giveUpAt()));
+            boolean optional = due.kind() == Bundle.Kind.CLOSE && control.closeIsOptional;
+            leader.send(optional ? Messages.optionalClose(client.setup.group(), due) : frame(due, giveUpAt()));
             control.sent(leader, due.kind());
         }
         while (commands && inFlight.size() < MAX_IN_FLIGHT && flow.admits(this)) {
@@ -208,6 +285,7 @@ public final class ClientSession {
             inFlight.add(new InFlight(leader, next.first(), next.commands().size(), bytes, giveUpAt(), false));
             bytesInFlight += bytes;
             flow.sent(bytes);
+            control.acknowledged();
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt())), id(), next.first());
         }
     }
@@ -221,6 +299,8 @@ public final class ClientSession {
     }
 
     void answered(Connection from, Answer answer) {
+        boolean receipts = use != Use.ON_DEMAND && client.setup.replies().everyMember();
+        control.received(storedBytes(answer), receipts ? RECEIPT_NANOS : ACKNOWLEDGE_NANOS);
         try {
             if (answer instanceof Answer.Results results) {
                 answered(from, results);
@@ -236,6 +316,24 @@ public final class ClientSession {
             from.drop(ErrorCode.MALFORMED.name(), String.valueOf(e.getMessage()));
         }
         pump();
+    }
+
+    /** About what the group stores until the answer is acknowledged. */
+    private static long storedBytes(Answer answer) {
+        long bytes = 0;
+        if (answer instanceof Answer.Results results) {
+            for (Outcome outcome : results.outcomes()) {
+                bytes += CommandWindow.OVERHEAD
+                        + (outcome instanceof Outcome.Reply reply
+                                ? reply.bytes().length()
+                                : 0);
+            }
+        } else if (answer instanceof Answer.SessionEvents more) {
+            for (Bytes event : more.events()) {
+                bytes += Answer.MIN_EVENT_COST + event.length();
+            }
+        }
+        return bytes;
     }
 
     private void answered(Connection from, Answer.Results results) throws MalformedException {
@@ -295,13 +393,16 @@ public final class ClientSession {
         } else if (from.node() != QuorumConnection.ALL_MEMBERS
                 && reply.failure().error() == ErrorCode.NOT_LEADER) {
             unsubscribed(from, reply.failure());
+        } else if (reply.failure().error() == ErrorCode.SESSION_UNKNOWN && control.isOpen && inFlight.isEmpty()) {
+            // An administrator has ended the session. A bundle in flight gets an answer of its own, which says more.
+            failed(from, reply.failure(), ErrorCode.SESSION_UNKNOWN);
         }
     }
 
     /** The node no longer leads, so events come from another one. A KEEP_ALIVE registers this session there. */
     private void unsubscribed(Connection from, Answer.Failure failure) {
         client.finder.notLeader(from.node(), failure.leader(), client.now());
-        if (listener != Listener.NONE) {
+        if (awaitsEvents) {
             control.keepAliveNow();
         }
     }
@@ -309,7 +410,7 @@ public final class ClientSession {
     /** {@code newest}: whether this answers the newest request. Late answers do not show who leads now. */
     private void succeeded(Connection from, boolean newest) {
         failures = 0;
-        lastRefusal = ErrorCode.NO_QUORUM;
+        lastRefusal = null;
         if (newest || from.node() == QuorumConnection.ALL_MEMBERS) {
             client.finder.leads(from.node());
         }
@@ -319,9 +420,9 @@ public final class ClientSession {
     private void failed(Connection from, Answer.Failure failure, ErrorCode code) {
         failures++;
         if (failure.isFinal()) {
-            end(new Outcome.Refused(code.name(), failure.message()));
+            end(new Outcome.Refused(code.name(), failure.text()));
         } else if (failure.isBusy()) {
-            lastRefusal = code;
+            lastRefusal = failure;
             backoff.busy(failures, failure.retryAfterMillis());
         } else if (code == ErrorCode.GAP) {
             backoff.gap(failures);
@@ -334,7 +435,7 @@ public final class ClientSession {
         goBack |= inFlight.removeIf(sent -> sent.connection() == connection);
         overdue.removeIf(sent -> sent.connection() == connection);
         control.connectionLost(connection);
-        if (listener != Listener.NONE || client.setup.replies().everyMember()) {
+        if (awaitsEvents || client.setup.replies().everyMember()) {
             // Nodes send events and late results over the connection that the session used last. It must use the new
             // one.
             control.keepAliveNow();
@@ -357,27 +458,52 @@ public final class ClientSession {
             }
         }
         control.tick(now);
-        ErrorCode late = control.late(now);
-        if (late != null) {
-            // A full disk remains the reason while a retry is in flight.
-            boolean refused = late == ErrorCode.NO_QUORUM || lastRefusal == ErrorCode.NO_SPACE;
-            end(new Outcome.Refused((refused ? lastRefusal : late).name(), "no answer in time"));
-            return;
-        }
         if (window.earliestDeadline() <= now) {
             expire(now);
         }
-        pump();
+        ErrorCode late = control.late(now);
+        if (late == null) {
+            pump();
+        } else if (control.closing) {
+            end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), client.errors.explain("the session was closed")));
+        } else if (use == Use.ON_DEMAND) {
+            // All its commands have expired. One that is submitted just now continues in a new session.
+            end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was not opened in time"));
+        } else {
+            end(refusal(late, "no answer in time"));
+        }
     }
 
     private void expire(long now) {
-        submissions.drain(window::enqueue);
+        submissions.drain(this::enqueue);
         if (inFlight.isEmpty()) {
             window.goBack();
         }
-        ErrorCode code = flow.isWaiting(this) ? ErrorCode.BUSY : lastRefusal;
-        String why = code == ErrorCode.NO_QUORUM ? "no leader accepted the command in time" : code.meaning();
-        delivery.deliver(window.expire(now, new Outcome.Refused(code.name(), why)));
+        Outcome.Refused refused = flow.isWaiting(this)
+                ? new Outcome.Refused(ErrorCode.BUSY.name(), "this client has too many bytes in flight")
+                : refusal(ErrorCode.NO_QUORUM, "no leader accepted the command in time");
+        Answer.Failure busy = lastRefusal;
+        String unknown =
+                "TIMEOUT: no answer in time" + (busy == null ? "" : " after " + busy.code() + ": " + busy.text());
+        delivery.deliver(window.expire(now, refused, new Outcome.Unknown(client.errors.explain(unknown))));
+    }
+
+    /** Why the time has run out: a limit if a node has named one, else the given reason. */
+    private Outcome.Refused refusal(ErrorCode otherwise, String message) {
+        Answer.Failure busy = lastRefusal;
+        if (busy == null) {
+            return client.errors.busy()
+                    ? new Outcome.Refused(ErrorCode.BUSY.name(), client.errors.explain("the connection was refused"))
+                    : new Outcome.Refused(otherwise.name(), client.errors.explain(message));
+        }
+        String why = busy.error() == ErrorCode.SESSION_LIMIT ? "too many sessions (SESSION_LIMIT)" : busy.text();
+        if (busy.error() != ErrorCode.NO_SPACE && !control.isOpen) {
+            Limits limits = client.setup.limits();
+            why = "no session was opened (limits.sessions is " + limits.sessions() + ", limits.sessions-per-client is "
+                    + limits.sessionsPerClient() + "): " + why;
+        }
+        ErrorCode code = busy.error() == ErrorCode.NO_SPACE ? ErrorCode.NO_SPACE : ErrorCode.BUSY;
+        return new Outcome.Refused(code.name(), client.errors.explain(why));
     }
 
     private void rearm() {
@@ -403,7 +529,7 @@ public final class ClientSession {
         bytesInFlight = flow.answered(bytesInFlight, inFlight);
         wakeUp.cancel();
         client.remove(this);
-        submissions.drain(window::enqueue);
+        submissions.drain(this::enqueue);
         delivery.deliver(window.abandon(why));
         if (control.end(why)) {
             events.lost(why.code());
@@ -425,110 +551,5 @@ public final class ClientSession {
 
         /** The session has ended without being closed; {@code code} is the reason. The last call. */
         void lost(String code);
-    }
-
-    /**
-     * Delivers each event once and in order, even if nodes send it repeatedly. Only events that the listener has
-     * processed are acknowledged, so a slow listener is bounded by what the group stores for a session. {@link #accept}
-     * runs on the loop.
-     */
-    static final class EventInbox {
-        private final Listener listener;
-        private final Executor callbacks;
-        private final Deque<Runnable> waiting = new ArrayDeque<>();
-        private final TreeMap<Long, Bytes> early = new TreeMap<>();
-        private boolean running;
-        private long last;
-        private volatile long delivered;
-
-        EventInbox(Listener listener, Executor callbacks) {
-            this.listener = listener;
-            this.callbacks = callbacks;
-        }
-
-        long acknowledged() {
-            return delivered;
-        }
-
-        /**
-         * The group has deleted the events up to {@code acknowledged}, because another client of this session received
-         * them.
-         */
-        void startAfter(long acknowledged) {
-            if (acknowledged > last) {
-                last = acknowledged;
-                inOrder(() -> delivered = acknowledged);
-                deliverNext();
-            }
-        }
-
-        /** Whether an event with this number or a lower one is missing. */
-        boolean misses(long number) {
-            return number > last;
-        }
-
-        /** Returns false while earlier events are missing. The given events are delivered after the missing ones. */
-        boolean accept(long first, List<Bytes> events) {
-            for (int i = 0; i < events.size(); i++) {
-                if (misses(first + i)) {
-                    early.putIfAbsent(first + i, events.get(i));
-                }
-            }
-            deliverNext();
-            return early.isEmpty();
-        }
-
-        private void deliverNext() {
-            early.headMap(last, true).clear();
-            List<Bytes> next = new ArrayList<>();
-            for (Bytes event = early.remove(last + 1); event != null; event = early.remove(last + 1)) {
-                next.add(event);
-                last++;
-            }
-            long first = last - next.size() + 1;
-            if (!next.isEmpty()) {
-                inOrder(() -> {
-                    for (int i = 0; i < next.size(); i++) {
-                        listener.event(first + i, next.get(i));
-                        delivered = first + i;
-                    }
-                });
-            }
-        }
-
-        void lost(String code) {
-            inOrder(() -> listener.lost(code));
-        }
-
-        /** Serializes the calls, because the executor may have many threads. */
-        private void inOrder(Runnable task) {
-            synchronized (waiting) {
-                waiting.addLast(task);
-                if (running) {
-                    return;
-                }
-                running = true;
-            }
-            callbacks.execute(this::runWaiting);
-        }
-
-        private void runWaiting() {
-            while (true) {
-                Runnable task;
-                synchronized (waiting) {
-                    task = waiting.pollFirst();
-                    if (task == null) {
-                        running = false;
-                        return;
-                    }
-                }
-                try {
-                    task.run();
-                } catch (RuntimeException e) {
-                    Thread thread = Thread.currentThread();
-                    thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-                }
-            }
-        }
     }
 }

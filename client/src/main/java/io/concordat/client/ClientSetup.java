@@ -44,6 +44,11 @@ public record ClientSetup(
         }
     }
 
+    /** How many nodes may fail while the group continues. */
+    int toleratedFaults() {
+        return (nodes.size() - 1) / (replies.everyMember() ? 3 : 2);
+    }
+
     /** Throws {@link IllegalArgumentException} for an unknown node. */
     void mustKnow(int node) {
         if (!nodes.contains(node)) {

@@ -3,10 +3,11 @@ package io.concordat.client;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.FlowControl.Backoff;
-import io.concordat.client.FlowControl.WakeUp;
 import io.concordat.client.Messages.Answer;
 import io.concordat.client.QuorumConnection.MemberDialer;
+import io.concordat.client.internal.CloseHooks;
+import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.HostRuntime;
@@ -33,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterClient implements AutoCloseable {
     private static final int NONCE_BYTES = 16;
-    /** Longer timeouts are cut to this, so that adding them to the clock cannot overflow. */
-    private static final long LONGEST = Duration.ofDays(3_650).toNanos();
 
     final ClientSetup setup;
     final Loop loop;
@@ -42,6 +41,8 @@ public final class ClusterClient implements AutoCloseable {
     final RandomSource random;
     final LeaderFinder finder;
     final FlowControl flow;
+    final ConnectionErrors errors;
+    final CloseHooks services = new CloseHooks();
     private final SortedMap<Integer, Connection> connections = new TreeMap<>();
     private final SortedMap<Integer, ErrorCode> rejections = new TreeMap<>();
     private final Map<Bytes, ClientSession> sessions = new LinkedHashMap<>();
@@ -52,6 +53,8 @@ public final class ClusterClient implements AutoCloseable {
     private long provedIndex;
 
     private boolean closed;
+    /** The client is about to close, so it opens no further session. */
+    boolean leaving;
 
     /** Starts a loop. Nodes are dialled at the first request. */
     public ClusterClient(ClientSetup setup) {
@@ -61,6 +64,7 @@ public final class ClusterClient implements AutoCloseable {
         this.random = setup.runtime().random().split();
         this.finder = new LeaderFinder(setup.nodes(), setup.timeouts(), random.split());
         this.flow = new FlowControl(loop, setup.limits());
+        this.errors = new ConnectionErrors(setup);
         this.wakeUp = new WakeUp(loop, clock, this::pump);
         this.calls = new IdempotentRequests(this, new Backoff(setup.timeouts().firstBackoff(), random));
         this.members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
@@ -78,8 +82,8 @@ public final class ClusterClient implements AutoCloseable {
      */
     public CompletableFuture<ClientSession> openSession(
             Duration timeToLive, Duration timeout, ClientSession.Listener listener) {
-        ClientSession session = startSession(timeToLive, timeout, listener);
-        return session.control.opened.thenApply(nothing -> session);
+        ClientSession session = startSession(null, timeToLive, timeout, listener, ClientSession.Use.EXPLICIT);
+        return whenOpen(session);
     }
 
     /**
@@ -90,21 +94,41 @@ public final class ClusterClient implements AutoCloseable {
         if (nonce.length() != NONCE_BYTES) {
             throw new IllegalArgumentException("a nonce has 16 bytes, not " + nonce.length());
         }
-        ClientSession session = startSession(nonce, timeToLive, timeout, ClientSession.Listener.NONE);
-        return session.control.opened.thenApply(nothing -> session);
+        ClientSession session =
+                startSession(nonce, timeToLive, timeout, ClientSession.Listener.NONE, ClientSession.Use.EXPLICIT);
+        return whenOpen(session);
     }
 
-    /** Returns at once; commands are sent when the session is open. */
-    ClientSession startSession(Duration timeToLive, Duration timeout, ClientSession.Listener listener) {
-        return startSession(null, timeToLive, timeout, listener);
+    /** A session whose caller has stopped waiting would renew itself for ever, so it is closed. */
+    private static CompletableFuture<ClientSession> whenOpen(ClientSession session) {
+        CompletableFuture<ClientSession> open = session.control.opened.thenApply(nothing -> session);
+        CompletableFuture<?> unused = open.whenComplete((taken, failure) -> {
+            if (taken == null) {
+                session.abandon();
+            }
+        });
+        return open;
+    }
+
+    /** Returns at once. The session tries to open for as long as commands wait for it. */
+    ClientSession startSession(Duration timeToLive, ClientSession.Listener listener, ClientSession.Use use) {
+        return startSession(null, timeToLive, Duration.ofNanos(setup.timeouts().attempt()), listener, use);
     }
 
     private ClientSession startSession(
-            @Nullable Bytes known, Duration timeToLive, Duration timeout, ClientSession.Listener listener) {
+            @Nullable Bytes known,
+            Duration timeToLive,
+            Duration timeout,
+            ClientSession.Listener listener,
+            ClientSession.Use use) {
         ClientSession session = new ClientSession(
-                this, Math.min(nanos(timeToLive), setup.limits().sessionLifeNanos()), deadline(timeout), listener);
+                this,
+                Math.min(Durations.nanos(timeToLive), setup.limits().sessionLifeNanos()),
+                deadline(timeout),
+                listener,
+                use);
         loop.execute(() -> {
-            if (closed) {
+            if (closed || leaving) {
                 session.end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), "the client is closed"));
             } else {
                 start(session, known);
@@ -121,11 +145,17 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Reads linearizably at the leader. The query is repeated until it is answered, because it changes nothing. */
     public CompletableFuture<Outcome> query(Bytes query, Duration timeout) {
+        if (members != null && query.length() > setup.limits().bundleBytes()) {
+            return CompletableFuture.completedFuture(new Outcome.Refused(
+                    ErrorCode.MALFORMED.name(),
+                    "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
+                            + setup.limits().bundleBytes()));
+        }
         long by = deadline(timeout);
         IdempotentRequests.FrameFactory question = members == null
                 ? id -> Messages.query(setup.group(), id, query, timeoutMillis(by), false)
                 : id -> Messages.ordered(this, id, query, timeoutMillis(by));
-        return ask(0, by, question).handle(Messages::outcome);
+        return outcome(ask(0, by, question));
     }
 
     /**
@@ -138,8 +168,11 @@ public final class ClusterClient implements AutoCloseable {
         }
         setup.mustKnow(node);
         long by = deadline(timeout);
-        return ask(node, by, id -> Messages.query(setup.group(), id, query, timeoutMillis(by), true))
-                .handle(Messages::outcome);
+        return outcome(ask(node, by, id -> Messages.query(setup.group(), id, query, timeoutMillis(by), true)));
+    }
+
+    private static CompletableFuture<Outcome> outcome(CompletableFuture<Answer> answer) {
+        return Futures.cancelling(answer, answer.handle(Messages::outcome));
     }
 
     /**
@@ -148,7 +181,7 @@ public final class ClusterClient implements AutoCloseable {
      */
     public CompletableFuture<StatusReply> status(int node, long atIndex, Duration wait, Duration timeout) {
         setup.mustKnow(node);
-        int waitMillis = (int) Math.min(Integer.MAX_VALUE, wait.toMillis());
+        int waitMillis = (int) Math.min(Integer.MAX_VALUE, Durations.nanos(wait) / 1_000_000);
         return ask(node, deadline(timeout), id -> Messages.status(setup.group(), id, atIndex, waitMillis))
                 .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
     }
@@ -188,20 +221,31 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Closes all sessions and connections, and the dialer. Commands that were never sent are refused, the others are
-     * unknown; the cluster ends the sessions when they expire.
+     * Closes all sessions and connections, and the dialer, without waiting. Commands that were never sent are refused,
+     * the others are unknown; the cluster ends the sessions when they expire. {@link ClientShutdown} ends them at once.
      */
     @Override
     public void close() {
-        loop.execute(() -> {
-            if (!closed) {
-                closed = true;
-                endAll(ErrorCode.NO_QUORUM, "the client was closed");
-                List.copyOf(connections.values()).forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
-                wakeUp.cancel();
-                setup.dialer().close();
-            }
-        });
+        CompletableFuture<Void> unused = services.run();
+        loop.execute(this::closeNow);
+    }
+
+    void closeNow() {
+        if (!closed) {
+            closed = true;
+            endAll(ErrorCode.NO_QUORUM, "the client was closed");
+            List.copyOf(connections.values()).forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
+            wakeUp.cancel();
+            setup.dialer().close();
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    List<ClientSession> sessions() {
+        return List.copyOf(sessions.values());
     }
 
     private void endAll(ErrorCode code, String why) {
@@ -228,16 +272,12 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     long deadline(Duration timeout) {
-        return now() + nanos(timeout);
+        return now() + Durations.nanos(timeout);
     }
 
     /** At least 1, because 0 means that no timeout is given. */
     int timeoutMillis(long deadline) {
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (deadline - now()) / 1_000_000));
-    }
-
-    private static long nanos(Duration duration) {
-        return duration.compareTo(Duration.ofNanos(LONGEST)) < 0 ? duration.toNanos() : LONGEST;
     }
 
     Bundle.Identity identity(Bytes session) {
@@ -301,6 +341,10 @@ public final class ClusterClient implements AutoCloseable {
         if (!closed) {
             List.copyOf(sessions.values()).forEach(ClientSession::pump);
             calls.pump();
+            if (members != null && !sessions.isEmpty()) {
+                // Idle sessions need all members too, for their events.
+                members.connection();
+            }
         }
     }
 
@@ -321,6 +365,7 @@ public final class ClusterClient implements AutoCloseable {
 
     void opened(Connection connection) {
         rejections.remove(connection.node());
+        errors.opened(connection.node());
         if (members != null) {
             members.opened(connection.node());
             // The new connection has not carried the sessions yet: they must identify themselves on it.
@@ -335,14 +380,21 @@ public final class ClusterClient implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (members == null) {
-            finder.unreachable(connection.node(), now());
-        } else {
-            members.lost(connection.node());
-        }
         ErrorCode error = ErrorCode.of(code).orElse(ErrorCode.CONNECTION_LOST);
+        errors.failed(connection.node(), error, message);
+        // Each refused connection costs a full node a handshake.
+        long longestPause = error == ErrorCode.BUSY
+                ? setup.timeouts().busyBackoff()
+                : setup.timeouts().longestBackoff();
+        if (members == null) {
+            finder.unreachable(connection.node(), now(), longestPause);
+        } else {
+            members.lost(connection.node(), longestPause);
+        }
         calls.lost(connection.node(), connection, error, message);
-        List.copyOf(sessions.values()).forEach(session -> session.connectionLost(connection));
+        if (connection.wasOpened()) {
+            sessions().forEach(session -> session.connectionLost(connection));
+        }
         if (error.outcome() == ErrorCode.Outcome.REFUSED && !error.retryable()) {
             rejections.put(connection.node(), error);
             if (rejections.size() == setup.nodes().size()) {
@@ -375,86 +427,6 @@ public final class ClusterClient implements AutoCloseable {
             if (session != null) {
                 session.answered(connection, answer);
             }
-        }
-    }
-
-    /**
-     * Tracks which node probably leads, for all sessions of a client. The first hint of a node is followed at once.
-     * Without hints the nodes are tried in turn, with growing pauses. A node that did not answer is skipped for a
-     * while, because followers name a crashed leader until their election timeout. Confined to the client's loop.
-     */
-    static final class LeaderFinder {
-        private final List<Integer> nodes;
-        private final ClientSetup.Timeouts timeouts;
-        private final Backoff backoff;
-        private final SortedMap<Integer, Long> suspectedUntil = new TreeMap<>();
-        private int candidate;
-        private int failures;
-        private long readyAt = Long.MIN_VALUE;
-
-        LeaderFinder(List<Integer> nodes, ClientSetup.Timeouts timeouts, RandomSource random) {
-            this.nodes = nodes;
-            this.timeouts = timeouts;
-            this.backoff = new Backoff(timeouts.firstBackoff(), random);
-            this.candidate = nodes.get((int) random.nextLong(nodes.size()));
-        }
-
-        /** The node to try next. */
-        int candidate() {
-            return candidate;
-        }
-
-        /** When to try it, monotonic nanoseconds. */
-        long readyAt() {
-            return readyAt;
-        }
-
-        /** {@code node} has answered as only a leader can. */
-        void leads(int node) {
-            candidate = node;
-            failures = 0;
-            readyAt = Long.MIN_VALUE;
-            suspectedUntil.remove(node);
-        }
-
-        /** {@code node} does not lead and names {@code hint}, 0 for none. Ignored once another node is tried. */
-        void notLeader(int node, int hint, long now) {
-            if (node != candidate && node != QuorumConnection.ALL_MEMBERS) {
-                return;
-            }
-            failures++;
-            boolean useful = hint != node && nodes.contains(hint) && !suspected(hint, now);
-            candidate = useful ? hint : after(node, now);
-            // Only the first hint is followed without a pause: two nodes that name each other must not cause a busy
-            // loop.
-            readyAt =
-                    useful && failures == 1 ? Long.MIN_VALUE : now + backoff.delay(failures, timeouts.longestBackoff());
-        }
-
-        /** {@code node} could not be reached, or did not answer in time. */
-        void unreachable(int node, long now) {
-            suspectedUntil.put(node, now + timeouts.suspicion());
-            if (node == candidate || node == QuorumConnection.ALL_MEMBERS) {
-                failures++;
-                candidate = after(node, now);
-                readyAt = now + backoff.delay(failures, timeouts.longestBackoff());
-            }
-        }
-
-        private int after(int node, long now) {
-            int at = nodes.indexOf(node);
-            for (int i = 1; i < nodes.size(); i++) {
-                int next = nodes.get((at + i) % nodes.size());
-                if (!suspected(next, now)) {
-                    return next;
-                }
-            }
-            return nodes.get((at + 1) % nodes.size());
-        }
-
-        private boolean suspected(int node, long now) {
-            Long until = suspectedUntil.get(node);
-            return until != null && now < until;
         }
     }
 }

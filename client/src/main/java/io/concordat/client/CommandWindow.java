@@ -9,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -152,11 +151,11 @@ final class CommandWindow {
      * Decides the commands whose deadline has passed, and returns them: {@code refused} if never sent, else unknown.
      * The latter are still sent.
      */
-    List<PendingCommand> expire(long now, Outcome.Refused refused) {
+    List<PendingCommand> expire(long now, Outcome.Refused refused, Outcome.Unknown unknown) {
         List<PendingCommand> decided = new ArrayList<>();
         earliestDeadline = Long.MAX_VALUE;
         for (long number = base; number < next; number++) {
-            expire(at(number), now, new Outcome.Unknown("TIMEOUT: no answer in time"), decided);
+            expire(at(number), now, unknown, decided);
         }
         for (PendingCommand command : queue) {
             expire(command, now, refused, decided);
@@ -248,7 +247,7 @@ final class CommandWindow {
      */
     static final class PendingCommand extends CompletableFuture<Outcome> {
         final Bytes bytes;
-        final long deadline;
+        long deadline;
 
         /** The command that was pushed before this one, while both are in {@link Submissions}. */
         @Nullable
@@ -322,79 +321,6 @@ final class CommandWindow {
                 oldest.older = null;
                 to.accept(oldest);
                 oldest = next;
-            }
-        }
-    }
-
-    /**
-     * Completes the futures of one reply frame in one task. Commands that the callbacks submit in the meantime are held
-     * back and become one bundle. Confined to the loop, except {@link #isHere}.
-     */
-    static final class Delivery {
-        /** The longest time for which commands of callbacks are held back, in case a callback blocks. */
-        private static final long GATHER_NANOS = 2_000_000;
-
-        private final ClusterClient client;
-        private final Submissions submissions;
-        private final Pump pump;
-        private final AtomicInteger underWay = new AtomicInteger();
-        /** The thread that runs callbacks now. It sends their commands at the end, so they need not wake the loop. */
-        private volatile @Nullable Thread deliverer;
-
-        private boolean gathering;
-
-        /** Takes submitted commands and sends what may be sent; runs on the loop. */
-        interface Pump {
-            /** {@code all}: include the commands of callbacks that still run. */
-            void pump(boolean all);
-        }
-
-        Delivery(ClusterClient client, Submissions submissions, Pump pump) {
-            this.client = client;
-            this.submissions = submissions;
-            this.pump = pump;
-        }
-
-        boolean isUnderWay() {
-            return underWay.get() != 0;
-        }
-
-        /** Whether the current thread runs a callback. Its commands are taken when the callbacks have returned. */
-        boolean isHere() {
-            return Thread.currentThread() == deliverer;
-        }
-
-        void deliver(List<PendingCommand> decided) {
-            if (decided.isEmpty()) {
-                return;
-            }
-            underWay.incrementAndGet();
-            gather();
-            client.deliver(() -> {
-                deliverer = Thread.currentThread();
-                try {
-                    decided.forEach(PendingCommand::notifyCaller);
-                } finally {
-                    deliverer = null;
-                    if (underWay.decrementAndGet() == 0 && !submissions.isEmpty()) {
-                        client.loop.executeHereWhenIdle(() -> pump.pump(false));
-                    }
-                }
-            });
-        }
-
-        private void gather() {
-            if (!gathering) {
-                gathering = true;
-                client.loop.schedule(GATHER_NANOS, this::stopGathering);
-            }
-        }
-
-        private void stopGathering() {
-            gathering = false;
-            if (isUnderWay()) {
-                gather();
-                pump.pump(true);
             }
         }
     }

@@ -39,6 +39,10 @@ class Connection implements ClientDialer.Listener {
         return link != null && !ended;
     }
 
+    boolean wasOpened() {
+        return link != null;
+    }
+
     void send(Frame frame) {
         ClientDialer.Link standing = link;
         if (standing != null && !ended) {

@@ -1,9 +1,7 @@
 package io.concordat.client;
 
 import io.concordat.config.Limits;
-import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -129,30 +127,6 @@ final class FlowControl {
         }
     }
 
-    /** Doubling pauses, each drawn from the upper half, so that clients that failed together do not retry together. */
-    static final class Backoff {
-        private static final int MAX_DOUBLINGS = 20;
-        private final long first;
-        private final RandomSource random;
-
-        Backoff(long first, RandomSource random) {
-            this.first = first;
-            this.random = random;
-        }
-
-        /** Nanoseconds to wait after the {@code failures}-th failure in a row, at most {@code longest}. */
-        long delay(int failures, long longest) {
-            long full = Math.min(longest, first << Math.min(MAX_DOUBLINGS, Math.max(0, failures - 1)));
-            return full / 2 + random.nextLong(full / 2 + 1);
-        }
-
-        /** As {@link #delay}, but not before the time a busy node has asked for, and spread over half as much again. */
-        long busy(int failures, int retryAfterMillis, long longest) {
-            long asked = Math.min(longest, Math.max(0, retryAfterMillis) * 1_000_000L);
-            return Math.max(delay(failures, longest), asked + random.nextLong(asked / 2 + 1));
-        }
-    }
-
     /** When a session may send again after a node was busy or did not answer. */
     static final class SessionBackoff {
         private final ClusterClient client;
@@ -190,45 +164,6 @@ final class FlowControl {
         /** Sending again from the first missing number closes a gap. The pause prevents a busy loop if it does not. */
         void gap(int failures) {
             until = client.now() + (failures == 1 ? 0 : backoff.delay(failures, timeouts.longestBackoff()));
-        }
-    }
-
-    /** One timer for many deadlines: fires at the earliest of them and then drops the others. */
-    static final class WakeUp {
-        private final Loop loop;
-        private final Clock clock;
-        private final Runnable task;
-        private long at = Long.MAX_VALUE;
-        private Loop.@Nullable Timer timer;
-
-        WakeUp(Loop loop, Clock clock, Runnable task) {
-            this.loop = loop;
-            this.clock = clock;
-            this.task = task;
-        }
-
-        /** Costs nothing while an earlier deadline is set, which is the usual case. */
-        void by(long moment) {
-            if (moment >= at) {
-                return;
-            }
-            cancel();
-            at = moment;
-            timer = loop.schedule(Math.max(0, moment - clock.monotonicNanos()), this::fire);
-        }
-
-        void cancel() {
-            if (timer != null) {
-                timer.cancel();
-                timer = null;
-            }
-            at = Long.MAX_VALUE;
-        }
-
-        private void fire() {
-            timer = null;
-            at = Long.MAX_VALUE;
-            task.run();
         }
     }
 }

@@ -1,8 +1,7 @@
 package io.concordat.client;
 
-import io.concordat.client.FlowControl.Backoff;
-import io.concordat.client.FlowControl.WakeUp;
 import io.concordat.client.Messages.Answer;
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
 import java.util.ArrayList;
@@ -37,6 +36,9 @@ final class IdempotentRequests {
         long pausedUntil = Long.MIN_VALUE;
         int refusals;
 
+        /** The last answer, if it has asked for a later retry. */
+        Answer.@Nullable Failure busy;
+
         Call(int node, Frame frame, long deadline, CompletableFuture<Answer> future) {
             this.future = future;
             this.node = node;
@@ -59,10 +61,23 @@ final class IdempotentRequests {
     /** Sends a request to {@code node}, 0 for the leader. {@code result} fails only with {@link ClientException}. */
     void ask(int node, long deadline, FrameFactory question, CompletableFuture<Answer> result) {
         Call call = new Call(node, question.frame(++lastId), deadline, result);
-        if (calls.size() >= client.setup.limits().pendingReads()) {
-            fail(result, ErrorCode.BUSY, calls.size() + " questions are unanswered");
+        if (call.frame.length() > client.setup.limits().clientFrameBytes()) {
+            // The node would close the connection, which other calls use too.
+            fail(
+                    result,
+                    ErrorCode.MALFORMED,
+                    "a request of " + call.frame.length() + " bytes is too long; a node takes "
+                            + client.setup.limits().clientFrameBytes());
+        } else if (calls.size() >= client.setup.limits().pendingReads()) {
+            fail(result, ErrorCode.BUSY, calls.size() + " requests are unanswered; see limits.pending-reads");
         } else {
-            calls.put(lastId, call);
+            long id = lastId;
+            calls.put(id, call);
+            Futures.whenDone(result, () -> {
+                if (result.isCancelled()) {
+                    client.loop.execute(() -> calls.remove(id));
+                }
+            });
             send(call);
             wakeUp.by(deadline);
         }
@@ -132,6 +147,7 @@ final class IdempotentRequests {
         if (!code.retryable() && code != ErrorCode.STORAGE_FAILED) {
             return false;
         }
+        call.busy = failure.isBusy() ? failure : null;
         if (call.asked == from && failure.isBusy()) {
             // The node leads but is busy. Another node would redirect the client back to it.
             call.asked = null;
@@ -177,12 +193,7 @@ final class IdempotentRequests {
             Connection asked = call.asked;
             if (call.deadline <= now) {
                 all.remove();
-                fail(
-                        call.future,
-                        late(call),
-                        asked == null
-                                ? "no leader accepted the request in time"
-                                : "node " + asked.node() + " did not answer in time");
+                timedOut(call);
             } else if (call.node == 0 && asked != null && call.giveUpAt <= now) {
                 call.asked = null;
                 unresponsive.add(asked.node());
@@ -198,11 +209,28 @@ final class IdempotentRequests {
         }
     }
 
-    private static ErrorCode late(Call call) {
-        if (call.asked != null) {
-            return ErrorCode.TIMEOUT;
+    private void timedOut(Call call) {
+        Connection asked = call.asked;
+        Answer.Failure busy = call.busy;
+        ErrorCode code = ErrorCode.NO_QUORUM;
+        String why = call.node == 0
+                ? "no leader accepted the request in time"
+                : "node " + call.node + " did not accept the request in time";
+        // An administrator's request that is in flight may still have its effect.
+        boolean noEffect = asked == null || call.frame.kind() == Frame.Kind.QUERY;
+        if (noEffect && busy != null) {
+            code = ErrorCode.BUSY;
+            why = busy.text();
+        } else if (noEffect && call.node == 0 && client.errors.busy()) {
+            code = ErrorCode.BUSY;
+            why = "the connection was refused";
+        } else if (asked != null) {
+            code = ErrorCode.TIMEOUT;
+            why = asked.node() == QuorumConnection.ALL_MEMBERS
+                    ? "too few members answered in time"
+                    : "node " + asked.node() + " did not answer in time";
         }
-        return call.pausedUntil == Long.MIN_VALUE ? ErrorCode.NO_QUORUM : ErrorCode.BUSY;
+        fail(call.future, code, client.errors.explain(why));
     }
 
     /** Fails all requests. */

@@ -60,6 +60,12 @@ final class Messages {
         return frame(Frame.Kind.BUNDLE, group, header.setTimeoutMillis(timeoutMillis), bundle.encoded());
     }
 
+    /** A CLOSE that nodes decline directly after an administrator's snapshot. */
+    static Frame optionalClose(int group, Bundle close) {
+        return frame(
+                Frame.Kind.BUNDLE, group, ClientWire.Submission.newBuilder().setUnlessSaved(true), close.encoded());
+    }
+
     static Frame status(int group, long id, long atIndex, int waitMillis) {
         ClientWire.StatusRequest.Builder header =
                 ClientWire.StatusRequest.newBuilder().setId(id);
@@ -77,7 +83,7 @@ final class Messages {
             return query.failure().none()
                     ? new Outcome.Reply(query.bytes())
                     : new Outcome.Refused(
-                            query.failure().code(), query.failure().message());
+                            query.failure().code(), query.failure().text());
         }
         return new Outcome.Unknown("INTERNAL: " + failure);
     }
@@ -120,9 +126,14 @@ final class Messages {
                 return ErrorCode.of(code).orElse(ErrorCode.INTERNAL);
             }
 
+            /** Under PBFT only the code is confirmed by several members, so the message is empty. */
+            String text() {
+                return message.isEmpty() ? error().meaning() : message;
+            }
+
             void orThrow() {
                 if (!none()) {
-                    throw new ClientException(error(), message);
+                    throw new ClientException(error(), text());
                 }
             }
 

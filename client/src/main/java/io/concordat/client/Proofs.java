@@ -1,9 +1,12 @@
 package io.concordat.client;
 
+import io.concordat.api.Outcome;
+import io.concordat.api.OutcomeException;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.Messages.Answer;
+import io.concordat.client.internal.Futures;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Receipt;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Futures fail with {@link ClientException}. Thread-safe; nothing here blocks.
  */
 public final class Proofs {
+    private static final Duration SESSION = Duration.ofSeconds(60);
+
     private final ClusterClient client;
 
     private Proofs(ClusterClient client) {
@@ -48,7 +53,33 @@ public final class Proofs {
         for (int node : client.nodes()) {
             ask(node, id -> new Question.ReceiptOf(id, session, number), deadline, parts);
         }
+        // The timer of a retry ends with the client.
+        client.services.add(
+                () -> {
+                    client.deliver(() -> parts.whole()
+                            .completeExceptionally(new ClientException(ErrorCode.NO_RECEIPT, "the client was closed")));
+                    return CompletableFuture.completedFuture(null);
+                },
+                parts.whole());
         return parts.whole();
+    }
+
+    /**
+     * Executes {@code command} in a session of its own and fetches its receipt, which holds the result. Fails with
+     * {@link OutcomeException} if the command has no reply, and with NO_RECEIPT if it was executed but is not proved.
+     */
+    public CompletableFuture<Receipt> submit(Bytes command, Receipt.Check check, Duration timeout) {
+        long deadline = client.deadline(timeout);
+        ClientSession session = client.startSession(SESSION, ClientSession.Listener.NONE, ClientSession.Use.RECEIPT);
+        CompletableFuture<Outcome> sent = session.submit(command, timeout);
+        CompletableFuture<Receipt> receipt = sent.thenCompose(outcome -> {
+            if (!(outcome instanceof Outcome.Reply)) {
+                throw new OutcomeException(outcome);
+            }
+            return receipt(session.id(), 1, check, Duration.ofNanos(deadline - client.now()));
+        });
+        Futures.whenDone(receipt, session::abandon);
+        return Futures.cancelling(sent, receipt);
     }
 
     private void ask(int node, LongFunction<Question> naming, long deadline, ReceiptCollector parts) {

@@ -4,8 +4,6 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.client.FlowControl.Backoff;
-import io.concordat.client.FlowControl.WakeUp;
 import io.concordat.client.Messages.Answer;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -238,12 +236,10 @@ final class QuorumConnection extends Connection {
             dialAt.remove(node);
         }
 
-        void lost(int node) {
+        void lost(int node, long longestPause) {
             quorum.lost(node);
             int failed = failures.merge(node, 1, Integer::sum);
-            dialAt.put(
-                    node,
-                    client.now() + backoff.delay(failed, client.setup.timeouts().longestBackoff()));
+            dialAt.put(node, client.now() + backoff.delay(failed, longestPause));
             client.pumpBy(dialAt.getOrDefault(node, client.now()));
         }
     }

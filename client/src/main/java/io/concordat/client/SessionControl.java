@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionControl {
     private static final int RENEWALS_PER_TIME_TO_LIVE = 3;
+    /** Unacknowledged replies count against a bound of the client key, which hundreds of idle sessions may share. */
+    private static final int IDLE_BYTES = 8 << 10;
 
     private final ClusterClient client;
     private final long timeToLive;
-    private final long openBy;
+    private long openBy;
     final CompletableFuture<Void> opened = new CompletableFuture<>();
     final CompletableFuture<Void> closed = new CompletableFuture<>();
     private Bundle.@Nullable Identity identity;
@@ -35,11 +37,36 @@ final class SessionControl {
     private @Nullable Connection asked;
     private long giveUpAt = Long.MAX_VALUE;
     volatile boolean closing;
+    /** The session closes because its client does; see {@code unless_saved} in {@code client.proto}. */
+    boolean closeIsOptional;
+    /** Whether an OPEN has left, so that the group may have this session. */
+    boolean announced;
+
+    private long unacknowledgedBytes;
+    private long acknowledgeAt = Long.MAX_VALUE;
 
     SessionControl(ClusterClient client, long timeToLive, long openBy) {
         this.client = client;
         this.timeToLive = timeToLive;
         this.openBy = openBy;
+    }
+
+    /** A command that waits for the session to open has its own deadline. */
+    void keepOpeningUntil(long deadline) {
+        openBy = Math.max(openBy, deadline);
+    }
+
+    /** Replies or events have arrived. Large ones are acknowledged after {@code delay}, unless a bundle does it. */
+    void received(long bytes, long delay) {
+        unacknowledgedBytes += bytes;
+        if (unacknowledgedBytes > IDLE_BYTES) {
+            acknowledgeAt = Math.min(acknowledgeAt, client.now() + delay);
+        }
+    }
+
+    void acknowledged() {
+        unacknowledgedBytes = 0;
+        acknowledgeAt = Long.MAX_VALUE;
     }
 
     void closeBy(long deadline) {
@@ -54,7 +81,7 @@ final class SessionControl {
 
     /** The request to send now, or null if there is none or one is in flight. */
     @Nullable
-    Bundle due(CommandWindow window, long eventsAcknowledged) {
+    Bundle due(CommandWindow window, long repliesAcknowledged, long eventsAcknowledged) {
         Bundle.Identity as = identity;
         if (as == null || underWay != null) {
             return null;
@@ -66,12 +93,13 @@ final class SessionControl {
             return Bundle.close(as, client::sign);
         }
         return keepAliveDue
-                ? Bundle.keepAlive(as, keepAlives + 1, window.acknowledged(), eventsAcknowledged, client::sign)
+                ? Bundle.keepAlive(as, keepAlives + 1, repliesAcknowledged, eventsAcknowledged, client::sign)
                 : null;
     }
 
     void sent(Connection to, Bundle.Kind kind) {
         underWay = kind;
+        announced = true;
         asked = to;
         giveUpAt = client.now() + client.setup.timeouts().attempt();
         if (kind == Bundle.Kind.KEEP_ALIVE) {
@@ -150,6 +178,10 @@ final class SessionControl {
             nothingUnderWay();
             client.finder.unreachable(silent.node(), now);
         }
+        if (acknowledgeAt <= now) {
+            acknowledged();
+            keepAliveNow();
+        }
         if (keepAliveAt <= now) {
             keepAliveDue = true;
             keepAliveAt = now + timeToLive / RENEWALS_PER_TIME_TO_LIVE;
@@ -167,16 +199,16 @@ final class SessionControl {
 
     long nextMoment() {
         long opening = confirmed ? keepAliveAt : openBy;
-        return Math.min(Math.min(opening, closeBy), giveUpAt);
+        return Math.min(Math.min(opening, closeBy), Math.min(giveUpAt, acknowledgeAt));
     }
 
     /** Returns whether the listener must be notified of the loss. */
     boolean end(Outcome.Refused why) {
         ErrorCode code = ErrorCode.of(why.code()).orElse(ErrorCode.INTERNAL);
-        client.deliver(() -> {
-            opened.completeExceptionally(new ClientException(code, why.message()));
-            closed.complete(null);
-        });
+        if (!opened.isDone()) {
+            client.deliver(() -> opened.completeExceptionally(new ClientException(code, why.message())));
+        }
+        client.deliver(() -> closed.complete(null));
         return isOpen && !closing;
     }
 }

@@ -2,7 +2,6 @@ package io.concordat.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.client.ClusterClient.LeaderFinder;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import java.util.List;
 import java.util.TreeSet;

@@ -3,6 +3,7 @@ package io.concordat.api;
 import io.concordat.bytes.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** A replicated state machine, as its users see it. Thread-safe. Callbacks of the futures may block. */
 public interface Group {
@@ -26,6 +27,15 @@ public interface Group {
      * effect under PBFT, where a query needs several replicas.
      */
     Group readingAt(int node);
+
+    /**
+     * Calls {@code receiver} with the events that the state machine emits to the session of this group's commands: each
+     * once, in order, until the result is closed. {@code lost} runs when that session has expired or was ended by an
+     * administrator. The next command opens a new one.
+     */
+    default AutoCloseable onEvent(Consumer<Bytes> receiver, Runnable lost) {
+        throw new UnsupportedOperationException("this view of the group " + name() + " receives no events");
+    }
 
     /** Reads linearizably. */
     CompletableFuture<Outcome> query(Bytes query);

@@ -3,6 +3,9 @@ package io.concordat.remote;
 import io.concordat.api.Codec;
 import io.concordat.api.Group;
 import io.concordat.api.TypedGroup;
+import io.concordat.client.ClientGroup;
+import io.concordat.client.MemberStatus;
+import io.concordat.client.internal.Futures;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
@@ -15,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +39,17 @@ public final class ConcordatClient implements AutoCloseable {
     private static final String SERVICES = "main";
     private static final Duration SESSION = Duration.ofSeconds(60);
 
+    private final ClusterFile cluster;
+    private final Duration timeout;
     private final ClusterConnection.Groups groups;
     private final List<AutoCloseable> opened = new ArrayList<>();
     private @Nullable LockClient locks;
     private boolean closed;
 
-    private ConcordatClient(ClusterConnection.Groups groups) {
-        this.groups = groups;
+    private ConcordatClient(ClusterFile cluster, ClientFile identity, Duration timeout) {
+        this.cluster = cluster;
+        this.timeout = timeout;
+        this.groups = new ClusterConnection.Groups(cluster, identity, SESSION, timeout);
     }
 
     /** With {@code cluster.toml} in the same directory, and 10 seconds for each call. */
@@ -58,8 +66,7 @@ public final class ConcordatClient implements AutoCloseable {
      */
     public static ConcordatClient connect(Path clientFile, Path clusterFile, Duration timeout) {
         try {
-            return new ConcordatClient(new ClusterConnection.Groups(
-                    ClusterFile.read(clusterFile), ClientFile.read(clientFile), SESSION, timeout));
+            return new ConcordatClient(ClusterFile.read(clusterFile), ClientFile.read(clientFile), timeout);
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
         }
@@ -67,8 +74,12 @@ public final class ConcordatClient implements AutoCloseable {
 
     /** Throws {@link IllegalArgumentException} with the names of all groups if the cluster has no such group. */
     public Group group(String name) {
+        return clientGroup(name);
+    }
+
+    private ClientGroup clientGroup(String name) {
         try {
-            return groups.group(name);
+            return groups.clientGroup(name);
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
         }
@@ -104,6 +115,23 @@ public final class ConcordatClient implements AutoCloseable {
     /** Rate limits decided in this process, in nanoseconds, for names that begin with {@code prefix}. */
     public synchronized LocalLimiter limiter(String prefix) {
         return closeLater(limits().local(prefix));
+    }
+
+    /** Asks all nodes about all groups. It writes nothing, and completes normally also if no node answers. */
+    public CompletableFuture<ClusterStatus> status() {
+        return status(timeout);
+    }
+
+    /** As {@link #status()}. A node that does not answer within {@code limit} counts as unreachable. */
+    public CompletableFuture<ClusterStatus> status(Duration limit) {
+        int nodes = cluster.nodes().size();
+        int byzantine = Protocols.named(cluster.protocol()).replies().matchingReplies(nodes) - 1;
+        int quorum = (nodes + byzantine) / 2 + 1;
+        return Futures.results(cluster.groups().stream()
+                        .map(group -> MemberStatus.ofAll(clientGroup(group.name()), limit))
+                        .toList())
+                .thenApply(all ->
+                        new ClusterStatus(all.stream().flatMap(List::stream).toList(), quorum));
     }
 
     private <T extends AutoCloseable> T closeLater(T resource) {

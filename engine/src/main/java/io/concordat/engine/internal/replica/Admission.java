@@ -43,6 +43,8 @@ public final class Admission {
     private final Backpressure backpressure;
     private final Owner owner;
     private final ConcurrentMap<ClientConnection, Connection> connections = new ConcurrentHashMap<>();
+    /** Whether an administrator has asked for a snapshot, and no command has arrived since. */
+    private volatile boolean saved;
 
     /** The replica. */
     interface Owner {
@@ -136,11 +138,17 @@ public final class Admission {
             return;
         }
         Connection connection = connections.computeIfAbsent(client, this::open);
-        long deadline = deadline(
-                frame.header().isEmpty()
-                        ? 0
-                        : Protobuf.decode(ClientWire.Submission.parser(), frame.header())
-                                .getTimeoutMillis());
+        ClientWire.Submission header = Protobuf.decode(ClientWire.Submission.parser(), frame.header());
+        if (saved && header.getUnlessSaved()) {
+            ClientFrames.Refusal why =
+                    new ClientFrames.Refusal(ErrorCode.SESSION_UNKNOWN, "the session is left to expire");
+            client.send(ClientFrames.refused(bundle, context.groupId(), why));
+            return;
+        }
+        if (saved && (bundle.kind() == Bundle.Kind.COMMANDS || bundle.kind() == Bundle.Kind.OPEN)) {
+            saved = false;
+        }
+        long deadline = deadline(header.getTimeoutMillis());
         if (!connection.share.pending.take(bundle.encoded().length())) {
             // It is refused in its turn, so that replies keep their order, but its payload is dropped at once.
             Bundle claim = bundle.withoutPayload();
@@ -251,6 +259,9 @@ public final class Admission {
         if (no != null) {
             client.send(ClientFrames.adminReply(context.groupId(), asked.getId(), now.leader(), no));
         } else {
+            if (request instanceof AdminRequest.TakeSnapshot) {
+                saved = true;
+            }
             owner.admin(client, asked.getId(), request);
         }
     }

@@ -1,0 +1,70 @@
+package io.concordat.client;
+
+import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Clock;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Why nodes could not be reached lately, so that a timeout can name its cause. Confined to the client's loop. */
+final class ConnectionErrors {
+    /** A client that needs a node dials it again within this time, so older errors explain nothing. */
+    private static final long RECENT_NANOS = 5_000_000_000L;
+
+    private static final int LONGEST_MESSAGE = 300;
+
+    private final Clock clock;
+    private final int witnesses;
+    private final int tolerated;
+    private final SortedMap<Integer, Failure> last = new TreeMap<>();
+
+    private record Failure(ErrorCode code, String message, long at) {}
+
+    ConnectionErrors(ClientSetup setup) {
+        this.clock = setup.runtime().clock();
+        this.witnesses = setup.replies().matchingReplies(setup.nodes().size());
+        this.tolerated = setup.toleratedFaults();
+    }
+
+    void opened(int node) {
+        last.remove(node);
+    }
+
+    void failed(int node, ErrorCode code, String message) {
+        Failure before = recent().get(node);
+        // A node with too many clients also cuts handshakes short. That must not hide the limit that it has named.
+        if (before == null || before.code != ErrorCode.BUSY || code != ErrorCode.CONNECTION_LOST) {
+            String shown = message.substring(0, Math.min(LONGEST_MESSAGE, message.length()));
+            last.put(node, new Failure(code, shown, clock.monotonicNanos()));
+        }
+    }
+
+    /** Whether a correct node has refused a connection because of a limit. */
+    boolean busy() {
+        return recent().values().stream()
+                        .filter(failure -> failure.code == ErrorCode.BUSY)
+                        .count()
+                >= witnesses;
+    }
+
+    /** Whether so many nodes have failed since {@code moment} that the others are no quorum. */
+    boolean noQuorumSince(long moment) {
+        return recent().values().stream()
+                        .filter(failure -> failure.at - moment >= 0)
+                        .count()
+                > tolerated;
+    }
+
+    /** {@code message}, followed by the last error of each node. */
+    String explain(String message) {
+        StringBuilder text = new StringBuilder(message);
+        recent().forEach((node, failure) ->
+                text.append("; node ").append(node).append(": ").append(failure.message));
+        return text.toString();
+    }
+
+    private SortedMap<Integer, Failure> recent() {
+        long now = clock.monotonicNanos();
+        last.values().removeIf(failure -> now - failure.at > RECENT_NANOS);
+        return last;
+    }
+}

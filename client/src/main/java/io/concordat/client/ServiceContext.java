@@ -1,0 +1,58 @@
+package io.concordat.client;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** What the client of a service, such as locks, needs of a {@link ClusterClient}. Thread-safe; nothing here blocks. */
+public final class ServiceContext {
+    private final ClusterClient client;
+
+    private ServiceContext(ClusterClient client) {
+        this.client = client;
+    }
+
+    public static ServiceContext of(ClusterClient client) {
+        return new ServiceContext(client);
+    }
+
+    public Limits limits() {
+        return client.setup.limits();
+    }
+
+    /** Runs {@code task} on the client's loop. It must neither block nor run the code of users. */
+    public Loop.Timer schedule(long delayNanos, Runnable task) {
+        return client.loop.schedule(delayNanos, task);
+    }
+
+    /** Runs the code of users on the executor for callbacks, also after the client was closed. */
+    public void deliver(Runnable callback) {
+        client.deliver(callback);
+    }
+
+    /**
+     * A session that takes commands at once, so that their timeouts include its opening. A command that it refuses with
+     * SESSION_UNKNOWN may be submitted to a new one.
+     */
+    public ClientSession startSession(Duration timeToLive, ClientSession.Listener listener) {
+        return client.startSession(timeToLive, listener, ClientSession.Use.ON_DEMAND);
+    }
+
+    /** As {@link ClientSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
+    public CompletableFuture<Outcome> submit(
+            ClientSession session, Bytes command, Duration timeout, Duration inOutage) {
+        return session.submit(command, timeout, inOutage);
+    }
+
+    /**
+     * Calls {@code close} when the client begins to close, unless {@code closed} has completed. It must not block, and
+     * may be called again. Sessions stay open until its future completes, for one second at most.
+     */
+    public void closeWithClient(Supplier<CompletableFuture<Void>> close, CompletableFuture<?> closed) {
+        client.services.add(close, closed);
+    }
+}

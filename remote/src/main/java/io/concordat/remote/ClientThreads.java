@@ -1,0 +1,90 @@
+package io.concordat.remote;
+
+import io.concordat.client.internal.Futures;
+import io.concordat.runtime.HostRuntime;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.ThreadRuntime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Threads for any number of clients: a few loops that they share, and as many threads as callbacks block. */
+final class ClientThreads implements HostRuntime {
+    static final int LOOPS = Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() / 2));
+    /** Long enough for idle threads to end. Callbacks that still run are not awaited: one may be the caller. */
+    private static final Duration ENDING = Duration.ofMillis(100);
+
+    private final ThreadRuntime runtime = new ThreadRuntime("client");
+    private final List<Loop> loops = new ArrayList<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final ExecutorService callbacks =
+            new ThreadPoolExecutor(
+                    0,
+                    Integer.MAX_VALUE,
+                    1,
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    ClientThreads::callbackThread) {
+                @Override
+                protected void terminated() {
+                    ended.complete(null);
+                }
+            };
+    private int next;
+
+    static Thread callbackThread(Runnable task) {
+        Thread thread = new Thread(task, "concordat-callback");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    Executor callbacks() {
+        return callbacks;
+    }
+
+    @Override
+    public Clock clock() {
+        return runtime.clock();
+    }
+
+    /** A source for each caller, because sources are not thread-safe. */
+    @Override
+    public synchronized RandomSource random() {
+        return runtime.random().split();
+    }
+
+    @Override
+    public Loop newLoop(String name) {
+        return runtime.newLoop(name);
+    }
+
+    @Override
+    public synchronized Loop newLastingLoop(String name) {
+        if (loops.size() < LOOPS) {
+            loops.add(runtime.newLastingLoop(name));
+        }
+        Loop loop = loops.get(next);
+        next = (next + 1) % LOOPS;
+        return loop;
+    }
+
+    @Override
+    public Executor pool() {
+        return runtime.pool();
+    }
+
+    @Override
+    public void close() {
+        runtime.close();
+        callbacks.shutdown();
+        Futures.await(ended, ENDING);
+    }
+}
