@@ -145,7 +145,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     private SortedMap<String, String> configurationToDemand(Hello theirs) {
         boolean unknown =
                 ours.role() != ConnectionRole.PEER && endpoint.configuration().isEmpty();
-        return unknown ? theirs.configuration() : endpoint.configuration();
+        return unknown ? theirs.configuration() : endpoint.configurationLike(theirs.configuration());
     }
 
     private @Nullable Lane laneToDemand() {

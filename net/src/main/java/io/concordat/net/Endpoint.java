@@ -17,8 +17,10 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +35,21 @@ record Endpoint(
         SortedMap<String, String> configuration,
         Security security,
         Limits limits,
-        WireCounters counters) {
+        WireCounters counters,
+        SettingValues values) {
     /** From the connection's first byte, TLS included, to the other side's hello. */
     static final long HELLO_MILLIS = 5_000;
 
     private static final int CLIENT_TRUSTED_BYTES = 64 << 10;
+
+    /** Our configuration, with each setting written as in {@code theirs} where both mean the same. */
+    SortedMap<String, String> configurationLike(SortedMap<String, String> theirs) {
+        SortedMap<String, String> ours = new TreeMap<>(configuration);
+        Stream.concat(configuration.keySet().stream(), theirs.keySet().stream())
+                .filter(key -> values.same(key, configuration.get(key), theirs.get(key)))
+                .forEach(key -> ours.compute(key, (unused, value) -> theirs.get(key)));
+        return ours;
+    }
 
     Hello hello(ConnectionRole role, int toNode, @Nullable Lane lane, long attempt, PeerHello facts) {
         return new Hello(

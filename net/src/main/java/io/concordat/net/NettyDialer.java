@@ -56,9 +56,13 @@ public final class NettyDialer implements ClientDialer {
     }
 
     public NettyDialer(Config config) {
+        this(config, SettingValues.AS_TEXT);
+    }
+
+    public NettyDialer(Config config, SettingValues values) {
         this.config = config;
         endpoint = new Endpoint(
-                0, config.cluster(), config.agreed(), config.security(), config.limits(), new WireCounters());
+                0, config.cluster(), config.agreed(), config.security(), config.limits(), new WireCounters(), values);
         loops = new IoLoops("io-client", config.ioThreads());
     }
 

@@ -103,14 +103,18 @@ public final class NettyTransport implements Transport {
     }
 
     public NettyTransport(Config config) {
-        this(config, SocketKind.best(), InetAddress::getAllByName);
+        this(config, SettingValues.AS_TEXT);
     }
 
-    NettyTransport(Config config, SocketKind sockets, HostNames.Lookup lookup) {
+    public NettyTransport(Config config, SettingValues values) {
+        this(config, values, SocketKind.best(), InetAddress::getAllByName);
+    }
+
+    NettyTransport(Config config, SettingValues values, SocketKind sockets, HostNames.Lookup lookup) {
         this.lookup = lookup;
         this.config = config;
         endpoint = new Endpoint(
-                config.self(), config.cluster(), config.agreed(), config.security(), config.limits(), counters);
+                config.self(), config.cluster(), config.agreed(), config.security(), config.limits(), counters, values);
         loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
         peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
         clientHandshakes = loops.worker("handshake-node-" + config.self());

@@ -92,7 +92,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         if (!endpoint.security().tls()) {
             key = theirs.key();
         }
-        RejectReason mismatch = theirs.mismatch(endpoint.cluster(), endpoint.configuration());
+        RejectReason mismatch = theirs.mismatch(endpoint.cluster(), endpoint.configurationLike(theirs.configuration()));
         if (mismatch != null) {
             return mismatch;
         }

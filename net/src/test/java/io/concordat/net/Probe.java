@@ -16,8 +16,14 @@ final class Probe implements AutoCloseable {
     private final Endpoint endpoint;
 
     Probe(Security security) {
-        endpoint =
-                new Endpoint(1, TestCluster.CLUSTER, TestCluster.AGREED, security, Limits.DEFAULTS, new WireCounters());
+        endpoint = new Endpoint(
+                1,
+                TestCluster.CLUSTER,
+                TestCluster.AGREED,
+                security,
+                Limits.DEFAULTS,
+                new WireCounters(),
+                SettingValues.AS_TEXT);
     }
 
     String dial(InetSocketAddress target, Bytes pinned, Hello hello) throws Exception {

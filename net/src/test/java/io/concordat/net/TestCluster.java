@@ -109,7 +109,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     NettyTransport bound(NettyTransport.Config config, SocketKind sockets, HostNames.Lookup lookup) {
-        NettyTransport transport = new NettyTransport(config, sockets, lookup);
+        NettyTransport transport = new NettyTransport(config, SettingValues.AS_TEXT, sockets, lookup);
         open.add(transport);
         transport.bind();
         peerAddresses.put(config.self(), transport.peerAddress());

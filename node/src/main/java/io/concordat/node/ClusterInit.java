@@ -133,7 +133,9 @@ public record ClusterInit(
     private void writeAll(
             ClusterFile cluster, List<Ed25519Key> keys, List<ClientFile> programs, ClientFile client, ClientFile admin)
             throws IOException {
-        Files.createDirectories(directory);
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
         String facts = cluster.write();
         for (int node = 1; node <= nodes; node++) {
             Path home = directory.resolve("node-" + node);

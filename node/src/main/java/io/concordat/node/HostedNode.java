@@ -10,6 +10,7 @@ import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.files.FileErrors;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ abstract class HostedNode implements Node {
             throw defect;
         }
         ErrorCode code = e instanceof StorageException storage ? storage.code() : ErrorCode.STORAGE_FAILED;
-        return new StartRefused(code, String.valueOf(e.getMessage()), e);
+        return new StartRefused(code, FileErrors.describe(e), e);
     }
 
     /** Throws {@link IllegalArgumentException} with the names of all groups if there is no such group. */

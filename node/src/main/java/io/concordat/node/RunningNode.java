@@ -21,6 +21,7 @@ import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
 import io.concordat.files.HeapBudget;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
@@ -107,7 +108,7 @@ public final class RunningNode extends HostedNode {
             OriginFile origin = new OriginFile(home, cluster);
             disk = disk(directory, cluster, own, origin);
             origin.reconcile(directory, disk);
-            transport = new NettyTransport(wiring(cluster, own, key, groups, directory.migrated()));
+            transport = new NettyTransport(wiring(cluster, own, key, groups, directory.migrated()), ConfigKeys::same);
             transport.bind();
             HostSetup setup = new HostSetup(
                     entry.node(),
@@ -234,7 +235,8 @@ public final class RunningNode extends HostedNode {
             }
             return key;
         } catch (IOException e) {
-            throw new ConfigRefused(ErrorCode.WRONG_IDENTITY, "no key: " + e.getMessage(), "a PEM file of mode 0600");
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_IDENTITY, "no key: " + FileErrors.describe(e), "a PEM file of mode 0600 or 0440");
         }
     }
 

@@ -8,6 +8,7 @@ import io.concordat.net.SecretFile;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.RocksDisk;
+import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * {@code member.key} in the directory of an embedded group of one, readable by its owner alone; beside it {@code
@@ -33,7 +33,9 @@ final class SingleMemberFile {
 
     static LocalCluster openOrCreate(Path home, List<String> groups) throws IOException, StartRefused {
         Path file = home.resolve(NAME);
-        Files.createDirectories(home);
+        if (!Files.isDirectory(home)) {
+            Files.createDirectories(home);
+        }
         if (!Files.exists(file)) {
             mustBeEmpty(home);
             write(file, LocalCluster.create(1, groups), false);
@@ -46,7 +48,7 @@ final class SingleMemberFile {
                     home + " was made for the groups " + cluster.groups() + ", mounted are " + groups);
         }
         if (lines.get(1).equals("new")) {
-            DurableFiles.deleteTree(home.resolve("data"));
+            Volume.clear(home.resolve("data"));
             DataDirectory.create(home.resolve("data"), cluster.id(), MEMBER);
             write(file, cluster, true);
         }
@@ -59,16 +61,16 @@ final class SingleMemberFile {
     }
 
     private static void mustBeEmpty(Path home) throws IOException, StartRefused {
-        try (Stream<Path> content = Files.list(home)) {
-            List<String> names = content.map(p -> p.getFileName().toString())
-                    .filter(name -> !name.equals(NAME + ".tmp"))
-                    .sorted()
-                    .toList();
-            if (!names.isEmpty()) {
-                throw new StartRefused(
-                        ErrorCode.STORAGE_FAILED,
-                        home + " holds " + names + " but no " + NAME + "; nothing was touched");
+        List<String> names = new ArrayList<>();
+        for (Path entry : Volume.list(home)) {
+            String name = String.valueOf(entry.getFileName());
+            if (!name.equals(NAME + ".tmp") && !(name.equals("data") && Volume.holdsNoFile(entry))) {
+                names.add(name);
             }
+        }
+        if (!names.isEmpty()) {
+            throw new StartRefused(
+                    ErrorCode.STORAGE_FAILED, home + " holds " + names + " but no " + NAME + "; nothing was touched");
         }
     }
 

@@ -18,9 +18,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The registry of all configuration keys: what is not here is refused, what is here is documented. */
 public final class ConfigKeys {
@@ -202,6 +204,20 @@ public final class ConfigKeys {
     /** The value of a key of kind BYTES, or its default. */
     public static long bytes(Settings settings, String key) {
         return Units.bytes(text(settings, key));
+    }
+
+    /** Whether two spellings of a setting have one value. Null stands for the default. */
+    public static boolean same(String name, @Nullable String one, @Nullable String other) {
+        ConfigKey key = ALL.get(name);
+        if (key == null || key.kind() == TEXT) {
+            return Objects.equals(one, other);
+        }
+        try {
+            return key.canonical(Objects.requireNonNullElse(one, key.otherwise()))
+                    .equals(key.canonical(Objects.requireNonNullElse(other, key.otherwise())));
+        } catch (IllegalArgumentException noValue) {
+            return Objects.equals(one, other);
+        }
     }
 
     public static String nearest(String key) {

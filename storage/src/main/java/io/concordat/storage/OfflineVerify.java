@@ -20,7 +20,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.ProtocolStart.Recovery;
-import io.concordat.storage.DataDirectory.DirectoryLock;
 import io.concordat.storage.DataDirectory.Identity;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
-import io.concordat.storage.DataDirectory.DirectoryLock;
 import io.concordat.storage.DataDirectory.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
