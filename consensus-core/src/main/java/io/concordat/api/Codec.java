@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import org.jspecify.annotations.Nullable;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 
@@ -25,6 +26,14 @@ public interface Codec<T> {
 
     /** The bytes may be hostile. */
     T decode(Bytes bytes) throws MalformedException;
+
+    /**
+     * The bytes that stand for a null reply and for a null value in a {@link StateMap}. No value may have these bytes.
+     * By default there are none, and {@link #encode} decides whether null is allowed.
+     */
+    default @Nullable Bytes nullBytes() {
+        return null;
+    }
 
     /** The codecs of a group. */
     record Pair<Q, R>(Codec<Q> requests, Codec<R> replies) {}

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateMap<V> {
     private final KeyedState state;
-    private final Codec<V> codec;
+    private final CheckedCodec<V> codec;
 
     /** {@code name} must be the same in every version of the machine. */
     public StateMap(KeyedState state, String name, Codec<V> codec) {
         Bytes prefix = Bytes.utf8(name);
         // The length separates this map from one whose name starts with the same letters.
         this.state = state.scoped(Bytes.concat(Bytes.wrap(new byte[] {(byte) prefix.length()}), prefix));
-        this.codec = codec;
+        this.codec = new CheckedCodec<>(codec, "the map '" + name + "'");
         if (prefix.isEmpty() || prefix.length() > 127) {
             throw new IllegalArgumentException("a map's name has 1 to 127 bytes, not '" + name + "'");
         }
@@ -26,7 +26,7 @@ public final class StateMap<V> {
 
     public @Nullable V get(String key) {
         Bytes value = state.get(Bytes.utf8(key));
-        return value == null ? null : decode(value);
+        return value == null ? null : decode(key, value);
     }
 
     public V getOrDefault(String key, V other) {
@@ -47,16 +47,17 @@ public final class StateMap<V> {
     public void forEach(String prefix, BiConsumer<String, V> visitor) {
         Bytes start = Bytes.utf8(prefix);
         state.scan(start, start, (key, value) -> {
-            visitor.accept(key.toUtf8(), decode(value));
+            String name = key.toUtf8();
+visitor.accept(name, decode(name, value));
             return true;
         });
     }
 
-    private V decode(Bytes value) {
+    private @Nullable V decode(String key, Bytes value) {
         try {
             return codec.decode(value);
         } catch (MalformedException e) {
-            throw new IllegalStateException("the state holds a value that its codec cannot read: " + e.getMessage(), e);
+            throw new IllegalStateException("the state holds a value that its codec cannot read: " + e.getMessage() + "; key '" + key + "', " + codec, e);
         }
     }
 }

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A group whose state machine is a {@link TypedStateMachine}. Futures complete with the reply, or fail with {@link
- * OutcomeException}, which shows whether the command was executed. Thread-safe.
+ * OutcomeException}, which shows whether the command was executed. The reply is null if the machine returned null and
+ * the codec allows that. A request that cannot be encoded is not sent: the call throws. Thread-safe.
  */
 public final class TypedGroup<Q, R> {
     private final Group group;
@@ -30,12 +31,16 @@ public final class TypedGroup<Q, R> {
 
     /** Replicates and executes a command exactly once. */
     public CompletableFuture<R> submit(Q command) {
-        return group.submit(codec.requests().encode(command)).thenApply(this::reply);
+        return group.submit(encode(command)).thenApply(this::reply);
     }
 
     /** Reads linearizably. */
     public CompletableFuture<R> query(Q query) {
-        return group.query(codec.requests().encode(query)).thenApply(this::reply);
+        return group.query(encode(query)).thenApply(this::reply);
+    }
+
+    private Bytes encode(Q request) {
+        return new CheckedCodec<>(codec.requests(), "requests").encode(request);
     }
 
     /** The reply in a change that {@link Node#listen} has delivered. */
@@ -43,11 +48,12 @@ public final class TypedGroup<Q, R> {
         return reply(change.reply(), codec.replies());
     }
 
+    @SuppressWarnings("NullAway") // Null only where the user's machine has returned null as an R.
     private static <R> R reply(Bytes bytes, Codec<R> codec) throws MalformedException {
         if (bytes.isEmpty() || bytes.get(0) != TypedStateMachine.REPLY) {
             throw new MalformedException("the state machine could not decode the request");
         }
-        return codec.decode(bytes.slice(1, bytes.length() - 1));
+        return new CheckedCodec<>(codec, "replies").decode(bytes.slice(1, bytes.length() - 1));
     }
 
     private R reply(Outcome outcome) {
@@ -59,6 +65,11 @@ public final class TypedGroup<Q, R> {
         } catch (MalformedException e) {
             throw new OutcomeException(new Outcome.Unknown("it was executed, but its reply cannot be read here: "
                     + e.getMessage() + "; use the same codec on both sides"));
+        } catch (RuntimeException | AssertionError e) {
+            // The caller must learn that the command was executed, or it may submit it again.
+            OutcomeException unreadable = new OutcomeException(new Outcome.Unknown("it was executed, but the codec of replies (" + codec.replies().getClass().getName() + ") threw " + e));
+            unreadable.addSuppressed(e);
+            throw unreadable;
         }
         throw new OutcomeException(new Outcome.Refused(
                 "MALFORMED",

@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import java.util.function.Function;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -15,10 +16,12 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
     static final int REPLY = 0;
     static final int MALFORMED = 1;
 
-    private final Codec.Pair<Q, R> codec;
+    private final Codec<Q> requests;
+private final CheckedCodec<R> replies;
 
     protected TypedStateMachine(Codec.Pair<Q, R> codec) {
-        this.codec = codec;
+        this.requests = codec.requests();
+this.replies = new CheckedCodec<>(codec.replies(), "replies");
     }
 
     /** Executes one command. After an exception its changes are undone and the caller gets {@code FAILED}. */
@@ -29,28 +32,35 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
 
     @Override
     public final Bytes apply(Command command) {
-        Q request;
-        try {
-            request = codec.requests().decode(command.bytes());
-        } catch (MalformedException e) {
-            return malformed(e);
-        }
-        return reply(execute(request, command));
+        return serve(command.bytes(), request -> execute(request, command));
     }
 
     @Override
     public final Bytes query(Query query) {
+        return serve(query.bytes(), request -> answer(request, query));
+    }
+
+    private Bytes serve(Bytes bytes, Function<Q, R> machine) {
         Q request;
         try {
-            request = codec.requests().decode(query.bytes());
+            request = requests.decode(bytes);
         } catch (MalformedException e) {
             return malformed(e);
         }
-        return reply(answer(request, query));
+        try {
+            return reply(machine.apply(request));
+        } catch (RuntimeException e) {
+            // A null request is not refused earlier: a machine may answer it, and logged commands keep their results.
+            if (request == null) {
+                throw new IllegalStateException("the codec of requests (" + requests.getClass().getName()
+                        + ") returned null from decode; throw MalformedException for unreadable bytes", e);
+            }
+            throw e;
+        }
     }
 
     private Bytes reply(R reply) {
-        Bytes bytes = codec.replies().encode(reply);
+        Bytes bytes = replies.encode(reply);
         return new ByteWriter(1 + bytes.length()).u8(REPLY).raw(bytes).toBytes();
     }
 

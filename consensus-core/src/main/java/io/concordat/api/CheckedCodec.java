@@ -1,0 +1,54 @@
+package io.concordat.api;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import org.jspecify.annotations.Nullable;
+
+/** A user's codec whose null results become errors that name it. A codec that has bytes for null may use null. */
+final class CheckedCodec<T> {
+    private final Codec<T> codec;
+    private final String role;
+
+    /** {@code role} completes "the codec of". */
+    CheckedCodec(Codec<T> codec, String role) {
+        this.codec = codec;
+        this.role = role;
+    }
+
+    /** What the codec throws for a value reaches the caller unchanged, because callers catch it by its class. */
+    Bytes encode(@Nullable T value) {
+        Bytes bytes = value == null ? encodedNull() : codec.encode(value);
+        if (bytes == null) {
+            throw new NullPointerException(this + (value == null
+                    ? " cannot encode null; use a value that stands for nothing"
+                    : " returned null from encode for a " + value.getClass().getName()));
+        }
+        return bytes;
+    }
+
+    @Nullable T decode(Bytes bytes) throws MalformedException {
+        if (bytes.equals(codec.nullBytes())) {
+            return null;
+        }
+        T value = codec.decode(bytes);
+        if (value == null && !bytes.equals(encodedNull())) {
+            throw new MalformedException(this + " returned null from decode");
+        }
+        return value;
+    }
+
+    @SuppressWarnings("NullAway") // Only a call shows whether the codec accepts null.
+    private @Nullable Bytes encodedNull() {
+        Bytes declared = codec.nullBytes();
+        try {
+            return declared != null ? declared : codec.encode(null);
+        } catch (RuntimeException refused) {
+            return null;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "the codec of " + role + " (" + codec.getClass().getName() + ")";
+    }
+}

@@ -1,0 +1,73 @@
+package io.concordat.records;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Questions to reflection. */
+final class Classes {
+    private Classes() {}
+
+    static boolean inJdk(Class<?> type) {
+        ClassLoader loader = type.getClassLoader();
+        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    /** An enum constant with a body has a class of its own; this returns the enum for it. */
+    static Class<?> declared(Class<?> type) {
+        Class<?> parent = type.getSuperclass();
+        return parent != null && parent.isEnum() ? parent : type;
+    }
+
+    static boolean hasComponent(Class<?> type, @Nullable String name) {
+        return Arrays.stream(type.getRecordComponents()).anyMatch(each -> each.getName().equals(name));
+    }
+
+    static boolean hasEquals(Class<?> type) {
+        return method(type, "equals", Object.class).getDeclaringClass() != Object.class;
+    }
+
+    /** The compiler marks the methods that it generates for a record as final. */
+    static boolean hasGeneratedToString(Class<?> type) {
+        return type.isRecord() && Modifier.isFinal(method(type, "toString").getModifiers());
+    }
+
+    private static Method method(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            return type.getMethod(name, parameters);
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(type + " lacks a method of Object", e);
+        }
+    }
+
+    /** The fields that hold the value of a user's object, as far as its module allows access. */
+    static List<Field> valueFields(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        for (Class<?> each = type; each != null && !inJdk(each); each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                boolean ignored = (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0
+                        || (!type.isRecord() && field.isAnnotationPresent(JsonIgnore.class));
+                if (!ignored && !field.isSynthetic() && open(field)) {
+                    fields.add(field);
+                }
+            }
+        }
+        return fields;
+    }
+
+    /** Jackson must make this call: users open their packages to its module, not to this one. */
+    private static boolean open(Field field) {
+        try {
+            ClassUtil.checkAndFixAccess(field, true);
+            return true;
+        } catch (IllegalArgumentException notOpen) {
+            return false;
+        }
+    }
+}

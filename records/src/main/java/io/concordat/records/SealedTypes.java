@@ -1,0 +1,75 @@
+package io.concordat.records;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Declares to Jackson which records a sealed interface permits, without annotations. */
+class SealedTypes extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1L;
+
+    /** These implement a sealed interface in JDK 17. The list is fixed, because each JDK seals more of its types. */
+    private static final Set<Class<?>> NAMED_IN_JDK = Set.of(String.class, Integer.class, Long.class, Float.class, Double.class);
+
+    @Override
+    public @Nullable TypeResolverBuilder<?> findTypeResolver(MapperConfig<?> config, AnnotatedClass type, JavaType base) {
+        TypeResolverBuilder<?> declared = super.findTypeResolver(config, type, base);
+        return declared == null && named(type.getRawType()) ? NamedTypeDeserializer.resolver() : declared;
+    }
+
+    /** Also of a record itself, so that it is written alike as itself and as its interface. */
+    private static boolean named(Class<?> type) {
+        if (Classes.inJdk(type)) {
+            return NAMED_IN_JDK.contains(type);
+        }
+        return hasCases(type) || Arrays.stream(Classes.declared(type).getInterfaces()).anyMatch(SealedTypes::hasCases);
+    }
+
+    /** An enum whose constants have bodies is sealed too (JLS 8.9). */
+    private static boolean hasCases(Class<?> type) {
+        return type.isSealed() && !type.isEnum() && !Classes.inJdk(type);
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(Annotated annotated) {
+        List<NamedType> declared = super.findSubtypes(annotated);
+        if (declared != null || !hasCases(annotated.getRawType())) {
+            return declared;
+        }
+        Map<String, NamedType> cases = new TreeMap<>();
+        collect(annotated.getRawType(), cases);
+        return new ArrayList<>(cases.values());
+    }
+
+    private static void collect(Class<?> type, Map<String, NamedType> cases) {
+        for (Class<?> each : type.getPermittedSubclasses()) {
+            if (hasCases(each)) {
+                collect(each, cases);
+                continue;
+            }
+            NamedType other = cases.put(each.getSimpleName(), new NamedType(each, each.getSimpleName()));
+            if (other != null && other.getType() != each) {
+                // One of them would be read as the other.
+                throw new IllegalArgumentException(other.getType().getName() + " and " + each.getName()
+                        + " have the same simple name, which identifies them in the bytes: rename one");
+            }
+        }
+    }
+
+    @Override
+    public @Nullable String findTypeName(AnnotatedClass type) {
+        String declared = super.findTypeName(type);
+        return declared == null && named(type.getRawType()) ? Classes.declared(type.getRawType()).getSimpleName() : declared;
+    }
+}
