@@ -344,6 +344,7 @@ final class SimulatedClient {
 
     void read(long timeoutNanos, Consumer<Outcome> then) {
         Bytes query = cluster.plan.workload.query().next(random);
+        cluster.invariants.clients.asks(query);
         int node = readsFromAnyNode && random.chance(0.5) ? 1 + random.below(cluster.plan.nodes) : 0;
         long begun = begin();
         long sentAt = cluster.time.now();

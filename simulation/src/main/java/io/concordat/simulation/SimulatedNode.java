@@ -8,7 +8,6 @@ import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Protocol.Role;
-import io.concordat.simulation.ReplicaMonitor.ObservedMachine;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;

@@ -67,7 +67,7 @@ final class SimulationRun {
         }
         return new SimulationResult(
                 seed,
-                cluster.invariants.checks.violations(),
+                cluster.invariants.machine.explainedViolations(),
                 time.now(),
                 time.events(),
                 cluster.invariants.checks.count(),

@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.engine.internal.diagnosis.Printable;
 import io.concordat.api.Changes.Change;
 import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
@@ -49,6 +50,24 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
         /** The correct answer to {@code query} in the state right after {@code position}. */
         Bytes answer(long position, Bytes query, Bytes answered);
 
+        /** As {@link #reply}, which it calls by default, with the cluster time of the command. */
+        default Bytes replyAt(long position, Bytes command, Bytes replied, long clusterNanos) {
+            return reply(position, command, replied);
+        }
+
+        /** As {@link #answer}, which it calls by default, with the cluster time of the state that answered. */
+        default Bytes answerAt(long position, Bytes query, Bytes answered, long clusterNanos) {
+            return answer(position, query, answered);
+        }
+
+        /** The machine's {@code expire} has run. Called once for each run, in its order among the commands. */
+        default void timerRan(long clusterNanos) {}
+
+        /** A command or a query in the report of a violation. */
+        default String describeRequest(Bytes request) {
+            return Printable.of(request);
+        }
+
         /** A command and its reply in the report of a violation. */
         default String describe(Bytes command, Bytes reply) {
             return command + " -> " + reply;
@@ -68,6 +87,19 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
 
         /** Gets a query with its answer. The state that answered may be older than the last command. */
         default void answer(Q query, R answer) {}
+
+        /** As {@link #reply}, which it calls by default, with the cluster time of the command. */
+        default void replyAt(Q command, R reply, long clusterNanos) {
+            reply(command, reply);
+        }
+
+        /** As {@link #answer}, which it calls by default, with the cluster time of the state that answered. */
+        default void answerAt(Q query, R answer, long clusterNanos) {
+            answer(query, answer);
+        }
+
+        /** The machine's {@code expire} has run. Called once for each run, in its order among the commands. */
+        default void timerRan(long clusterNanos) {}
     }
 
     /** The simulator's own state machine. It uses everything that a state machine may use. */
@@ -101,42 +133,4 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
                 () -> new TypedModel<>(codec, check.get()));
     }
 
-    private record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implements Model {
-        @Override
-        public Bytes reply(long position, Bytes command, Bytes replied) {
-            check.reply(request(command), decoded(command, replied));
-            return replied;
-        }
-
-        @Override
-        public Bytes answer(long position, Bytes query, Bytes answered) {
-            check.answer(request(query), decoded(query, answered));
-            return answered;
-        }
-
-        @Override
-        public String describe(Bytes command, Bytes reply) {
-            try {
-                return request(command) + " -> " + decoded(command, reply);
-            } catch (AssertionError | RuntimeException unreadable) {
-                return Model.super.describe(command, reply);
-            }
-        }
-
-        private Q request(Bytes bytes) {
-            try {
-                return codec.requests().decode(bytes);
-            } catch (MalformedException e) {
-                throw new AssertionError("the codec cannot read its own request: " + e.getMessage(), e);
-            }
-        }
-
-        private R decoded(Bytes request, Bytes reply) {
-            try {
-                return TypedGroup.reply(new Change(request, reply), codec);
-            } catch (MalformedException e) {
-                throw new AssertionError("the codec cannot read the reply: " + e.getMessage(), e);
-            }
-        }
-    }
 }

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.invariants;
 
+import io.concordat.api.Query;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
@@ -27,9 +28,13 @@ public final class ClientInvariants {
     private final Checks checks;
     private final Workload.Model model;
     private long modelled = -1;
+private long timerNanos = -1;
+private int timers;
     private long answered;
     // Only looked up: the order of a hash table cannot influence a run.
     private final Map<Long, Long> positions = new HashMap<>();
+private final Map<Long, Long> batchTimes = new HashMap<>();
+private final Set<Bytes> queries = new HashSet<>();
     private final Set<Long> refused = new HashSet<>();
     private final TreeMap<Bytes, List<Emitted>> emitted = new TreeMap<>();
     private final TreeMap<Integer, TreeMap<Bytes, Integer>> emittedBy = new TreeMap<>();
@@ -59,18 +64,46 @@ public final class ClientInvariants {
         modelled = position.order();
         compare(
                 "reply-equals-replay",
-                () -> "command " + command + " at " + position,
+                () -> "command " + model.describeRequest(command) + " at " + position,
                 reply,
-                () -> model.reply(modelled, command, reply));
+                () -> model.replyAt(modelled, command, reply, batchTimes.getOrDefault(position.index(), 0L)));
+    }
+
+    /** A replica has called {@code expire}, as call {@code number} at this time. The model gets each call once. */
+    public void expired(long clusterNanos, int number) {
+        if (clusterNanos < timerNanos || (clusterNanos == timerNanos && number <= timers)) {
+            return;
+        }
+        timerNanos = clusterNanos;
+        timers = number;
+        try {
+            model.timerRan(clusterNanos);
+        } catch (AssertionError | RuntimeException e) {
+            checks.violated("timer-equals-replay", "expire() at cluster time " + clusterNanos + ": " + e);
+        }
+    }
+
+    /** A client sends this query. */
+    public void asks(Bytes query) {
+        queries.add(query);
+    }
+
+    public boolean isQuery(Bytes request) {
+        return queries.contains(request);
+    }
+
+    /** The model gets this time with the commands and the queries at {@code index}. */
+    public void batchTime(long index, long clusterNanos) {
+        batchTimes.put(index, clusterNanos);
     }
 
     /** A read that saw everything up to {@code index} answers as the model does. */
     public void read(long index, Bytes query, Bytes answer) {
         compare(
                 "read-equals-replay",
-                () -> "query " + query + " at " + index,
+                () -> "query " + model.describeRequest(query) + " at " + index,
                 answer,
-                () -> model.answer(CommandPosition.afterBatch(index), query, answer));
+                () -> model.answerAt(CommandPosition.afterBatch(index), query, answer, queryTimes.getOrDefault(index, 0L)));
     }
 
     /** The model belongs to the user: what it throws is a violation too. */

@@ -1,0 +1,164 @@
+package io.concordat.engine.internal.diagnosis;
+
+import io.concordat.api.Command;
+import io.concordat.api.Expiry;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.diagnosis.WriteComparison.Call;
+import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A user's state machine in a test. It behaves as before, and reports its writes and its exceptions. */
+public final class DiagnosedMachine implements StateMachine {
+    private final StateMachine machine;
+    private final int member;
+    private final WriteComparison comparison;
+    private final Consumer<FailedCall> failures;
+    private final SortedMap<Bytes, Write> writes = new TreeMap<>();
+    private @Nullable Bytes lastCommand;
+    private long clusterNanos = -1;
+    /** Calls of expire at {@link #clusterNanos}. Batches may share a time, so on a restored state this is unknown. */
+    private int timers;
+    private boolean timersKnown;
+
+    public DiagnosedMachine(StateMachine machine, int member, WriteComparison comparison, Consumer<FailedCall> failures) {
+        this.machine = Objects.requireNonNull(machine, "the supplier of the state machine returned null");
+        this.member = member;
+        this.comparison = comparison;
+        this.failures = failures;
+    }
+
+    @Override
+    public void open(KeyedState state) {
+        clusterNanos = -1;
+        timersKnown = false;
+        Call call = comparison.opensFirst(member) ? new Call("open() at index", 0, Bytes.EMPTY, 0) : null;
+        run("open", call, () -> machine.open(new RecordingState(state, Bytes.EMPTY, writes)));
+    }
+
+    @Override
+    public Bytes apply(Command command) {
+        advance(command);
+        lastCommand = command.bytes();
+        Call call = new Call("the command at index", command.index(), command.session().compact(), command.number());
+        return compared("apply", call, () -> machine.apply(command));
+    }
+
+    @Override
+    public void expire(Expiry due) {
+        advance(due);
+        Call call = new Call("expire() at cluster time", clusterNanos, Bytes.EMPTY, ++timers);
+        run("expire", timersKnown ? call : null, () -> machine.expire(due));
+    }
+
+    @Override
+    public void sessionEnded(Bytes session, Expiry at) {
+        advance(at);
+        Call call = new Call("sessionEnded() at cluster time", clusterNanos, session, 0);
+        run("sessionEnded", call, () -> machine.sessionEnded(session, at));
+    }
+
+    private void advance(Expiry to) {
+        if (to.clusterNanos() != clusterNanos) {
+            timersKnown = clusterNanos >= 0;
+            timers = 0;
+            clusterNanos = to.clusterNanos();
+        }
+    }
+
+    private void run(String method, @Nullable Call call, Runnable work) {
+        lastCommand = null;
+        compared(method, call, () -> {
+            work.run();
+            return Bytes.EMPTY;
+        });
+    }
+
+    private Bytes compared(String method, @Nullable Call call, Supplier<Bytes> work) {
+        writes.clear();
+        SortedMap<Bytes, Write> kept = new TreeMap<>();
+        try {
+            Bytes reply = reported(method, lastCommand, work);
+            kept.putAll(writes); // The engine undoes those of a failed call.
+            return reply;
+        } finally {
+            if (call != null) {
+                comparison.wrote(member, call, lastCommand, kept);
+            }
+        }
+    }
+
+    private <T> T reported(String method, @Nullable Bytes request, Supplier<T> work) {
+        try {
+            return Objects.requireNonNull(work.get(), "it returned null");
+        } catch (Throwable e) {
+            // The engine executes a batch again after a failed nextDeadline, with other writes. After an error
+            // of the JVM the member stops, and executes the call again at its restart.
+            if (method.equals("nextDeadline") || (e instanceof Error && !(e instanceof AssertionError))) {
+                comparison.stop();
+            }
+            failures.accept(new FailedCall(member, method, request, e));
+            throw e;
+        }
+    }
+
+    @Override
+    public long nextDeadline() {
+        return reported("nextDeadline", lastCommand, machine::nextDeadline);
+    }
+
+    @Override
+    public Bytes query(Query query) {
+        return reported("query", query.bytes(), () -> machine.query(query));
+    }
+
+    @Override
+    public String version() {
+        return reported("version", null, machine::version);
+    }
+
+    @Override
+    public boolean onlyAdds(Bytes command) {
+        return reported("onlyAdds", command, () -> machine.onlyAdds(command));
+    }
+
+    @Override
+    public boolean keyedOnly(Bytes command) {
+        return reported("keyedOnly", command, () -> machine.keyedOnly(command));
+    }
+
+    @Override
+    public boolean isFast(Bytes request) {
+        return reported("isFast", request, () -> machine.isFast(request));
+    }
+
+    @Override
+    public SortedMap<String, Long> metrics() {
+        return reported("metrics", null, machine::metrics);
+    }
+
+    @Override
+    public @Nullable Frozen freeze() {
+        return reported("freeze", null, () -> Optional.ofNullable(machine.freeze())).orElse(null);
+    }
+
+    @Override
+    public void restore(InputStream from) throws IOException {
+        try {
+            machine.restore(from);
+        } catch (Throwable e) {
+            failures.accept(new FailedCall(member, "restore", null, e));
+            throw e;
+        }
+    }
+}

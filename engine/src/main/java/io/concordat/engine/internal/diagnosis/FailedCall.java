@@ -1,0 +1,32 @@
+package io.concordat.engine.internal.diagnosis;
+
+import io.concordat.bytes.Bytes;
+import java.util.Arrays;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An exception of a user's state machine.
+ *
+ * @param request the command or query of the call; for {@code nextDeadline} the command before it
+ */
+public record FailedCall(int member, String method, @Nullable Bytes request, Throwable thrown) {
+    private static final int SHOWN_CAUSES = 4;
+
+    public String describe(Function<Bytes, String> requestText) {
+        StringBuilder text = new StringBuilder(method + "() of the state machine failed on member " + member);
+        if (request != null) {
+            text.append(" for ").append(requestText.apply(request));
+        }
+        Throwable cause = thrown;
+        for (int i = 0; cause != null && i < SHOWN_CAUSES; i++, cause = cause.getCause()) {
+            text.append(i == 0 ? ": " : "; caused by ").append(cause);
+            Arrays.stream(cause.getStackTrace())
+                    .takeWhile(frame -> !frame.getClassName().equals(DiagnosedMachine.class.getName()))
+                    .filter(frame -> !frame.getClassName().matches("(java|jdk|com\\.fasterxml|io\\.concordat\\.(api|bytes|engine|records))\\..*"))
+                    .findFirst()
+                    .ifPresent(frame -> text.append(" at ").append(frame));
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,60 @@
+package io.concordat.engine.internal.diagnosis;
+
+import io.concordat.api.KeyedState;
+import io.concordat.api.View;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Keyed state that notes its writes, by their keys from the root of the machine's state. */
+final class RecordingState implements KeyedState {
+    private final KeyedState state;
+    private final Bytes scope;
+    private final Map<Bytes, Write> writes;
+
+    RecordingState(KeyedState state, Bytes scope, Map<Bytes, Write> writes) {
+        this.state = state;
+        this.scope = scope;
+        this.writes = writes;
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        Bytes before = state.get(key);
+        state.put(key, value);
+        note(key, new Write(before, value));
+    }
+
+    @Override
+    public boolean remove(Bytes key) {
+        Bytes before = state.get(key);
+        boolean existed = state.remove(key);
+        note(key, new Write(before, null));
+        return existed;
+    }
+
+    private void note(Bytes key, Write write) {
+        writes.merge(Bytes.concat(scope, key), write, (first, last) -> new Write(first.before(), last.after()));
+    }
+
+    @Override
+    public KeyedState scoped(Bytes prefix) {
+        return new RecordingState(state.scoped(prefix), Bytes.concat(scope, prefix), writes);
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        return state.get(key);
+    }
+
+    @Override
+    public void scan(Bytes prefix, Bytes from, Visitor visitor) {
+        state.scan(prefix, from, visitor);
+    }
+
+    @Override
+    public View freeze() {
+        return state.freeze();
+    }
+}

@@ -1,0 +1,109 @@
+package io.concordat.engine.internal.diagnosis;
+
+import java.util.Set;
+import java.util.HashSet;
+import io.concordat.bytes.Bytes;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares what the members of a group write in the same call. Unlike state hashes, this shows the first key that
+ * differs and the call that wrote it. Thread-safe.
+ */
+public final class WriteComparison {
+    /** A member that lags by more than this is not compared until it has caught up. */
+    private static final long KEPT_BYTES = 16 << 20;
+    private static final int OVERHEAD_BYTES = 200;
+
+    /** A key before and after one call; null where it is absent. */
+    record Write(@Nullable Bytes before, @Nullable Bytes after) {}
+
+    /** Identifies a call at all members. {@code at} completes {@code kind}: an index or a time. */
+    record Call(String kind, long at, Bytes subject, long number) {}
+
+    private record Seen(int member, SortedMap<Bytes, Write> writes) {
+        long bytes() {
+            long bytes = OVERHEAD_BYTES;
+            for (Map.Entry<Bytes, Write> each : writes.entrySet()) {
+                bytes += OVERHEAD_BYTES + each.getKey().length() + length(each.getValue().before()) + length(each.getValue().after());
+            }
+            return bytes;
+        }
+
+        private static long length(@Nullable Bytes value) {
+            return value == null ? 0 : value.length();
+        }
+
+        @Nullable Bytes after(Bytes key, Seen other) {
+            Write own = writes.get(key);
+            return own != null ? own.after() : Objects.requireNonNull(other.writes.get(key)).before();
+        }
+    }
+
+    private final Function<Bytes, String> commandText;
+    private final Map<Call, Seen> first = new LinkedHashMap<>();
+private final Set<Integer> opened = new HashSet<>();
+    private long keptBytes;
+    private boolean stopped;
+    private @Nullable String difference;
+
+    public WriteComparison(Function<Bytes, String> commandText) {
+        this.commandText = commandText;
+    }
+
+    /** The first difference, explained; null if there is none. */
+    public synchronized @Nullable String difference() {
+        return difference;
+    }
+
+    /** Only the first {@code open} of a member is sure to find the same, empty state as that of the others. */
+    synchronized boolean opensFirst(int member) {
+        return opened.add(member);
+    }
+
+    synchronized void stop() {
+        stopped = true;
+        first.clear();
+    }
+
+    synchronized void wrote(int member, Call call, @Nullable Bytes command, SortedMap<Bytes, Write> writes) {
+        if (stopped) {
+            return;
+        }
+        Seen now = new Seen(member, writes);
+        Seen earlier = first.putIfAbsent(call, now);
+        if (earlier == null) {
+            keptBytes += now.bytes();
+            for (Iterator<Seen> oldest = first.values().iterator(); keptBytes > KEPT_BYTES; oldest.remove()) {
+                keptBytes -= oldest.next().bytes();
+            }
+        } else if (!earlier.writes().equals(writes)) {
+            compare(earlier, now, call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)));
+        }
+    }
+
+    private void compare(Seen earlier, Seen now, String call) {
+        SortedSet<Bytes> keys = new TreeSet<>(earlier.writes().keySet());
+        keys.addAll(now.writes().keySet());
+        for (Bytes key : keys) {
+            Bytes one = earlier.after(key, now);
+            Bytes other = now.after(key, earlier);
+            if (!Objects.equals(one, other)) {
+                difference = "The states first differ after " + call + ": " + Printable.key(key) + " is "
+                        + Printable.value(one, other) + " on member " + earlier.member() + ", but "
+                        + Printable.value(other, one) + (earlier.member() == now.member() ? " after its restart" : " on member " + now.member())
+                        + ". Does the state machine use a clock, random numbers, the order of a hash table, or a field"
+                        + " that is not in KeyedState?";
+                stop();
+                return;
+            }
+        }
+    }
+}

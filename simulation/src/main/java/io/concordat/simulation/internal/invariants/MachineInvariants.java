@@ -1,0 +1,60 @@
+package io.concordat.simulation.internal.invariants;
+
+import io.concordat.api.StateMachine;
+import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
+import io.concordat.engine.internal.diagnosis.FailedCall;
+import io.concordat.engine.internal.diagnosis.WriteComparison;
+import io.concordat.simulation.SimulationResult.Violation;
+import io.concordat.simulation.Workload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Names the mistakes of the state machine under test, which other invariants see only by their consequences. */
+public final class MachineInvariants {
+    /** An exception here undoes nothing, so the other invariants still hold and the run continues. */
+    private static final Set<String> WITHOUT_ROLLBACK = Set.of("query", "isFast", "onlyAdds", "metrics");
+
+    private final Checks checks;
+    private final Workload.Model model;
+    private final WriteComparison writes;
+    private @Nullable FailedCall failedQuery;
+
+    MachineInvariants(Checks checks, Workload.Model model) {
+        this.checks = checks;
+        this.model = model;
+        this.writes = new WriteComparison(model::describeRequest);
+    }
+
+    public StateMachine watch(int node, StateMachine machine) {
+        return new DiagnosedMachine(machine, node, writes, this::failed);
+    }
+
+    private void failed(FailedCall call) {
+        if (!WITHOUT_ROLLBACK.contains(call.method())) {
+            checks.violated("machine-throws-nothing", call.describe(model::describeRequest));
+        } else if (call.method().equals("query") && failedQuery == null) {
+            failedQuery = call;
+        }
+    }
+
+    /**
+     * The violations of the finished run; the first one also names what the machine did wrong. Differing writes do not
+     * end a run, because a defect of the engine can cause them too, and then another invariant is more precise.
+     */
+    public List<Violation> explainedViolations() {
+        String difference = writes.difference();
+        if (difference != null && !checks.broken()) {
+            checks.violated("equal-roots", "the states differed for a while");
+        }
+        List<Violation> all = new ArrayList<>(checks.violations());
+        if (!all.isEmpty()) {
+            Violation first = all.get(0);
+            String causes = (difference == null ? "" : difference + " ")
+                    + (failedQuery == null ? "" : failedQuery.describe(model::describeRequest) + ". ");
+            all.set(0, new Violation(first.invariant(), (causes.isEmpty() ? "" : causes + "Then: ") + first.message(), first.atNanos()));
+        }
+        return List.copyOf(all);
+    }
+}
