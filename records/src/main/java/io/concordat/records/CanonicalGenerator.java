@@ -91,7 +91,8 @@ final class CanonicalGenerator extends JsonGeneratorDelegate {
 
     @Override
     public void writeArray(double[] values, int offset, int length) throws IOException {
-        super.writeArray(Arrays.stream(values).map(CanonicalGenerator::canonical).toArray(), offset, length);
+        super.writeArray(
+                Arrays.stream(values).map(CanonicalGenerator::canonical).toArray(), offset, length);
     }
 
     private static double canonical(double value) {

@@ -26,7 +26,8 @@ final class Classes {
     }
 
     static boolean hasComponent(Class<?> type, @Nullable String name) {
-        return Arrays.stream(type.getRecordComponents()).anyMatch(each -> each.getName().equals(name));
+        return Arrays.stream(type.getRecordComponents())
+                .anyMatch(each -> each.getName().equals(name));
     }
 
     static boolean hasEquals(Class<?> type) {

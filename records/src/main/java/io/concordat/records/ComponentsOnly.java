@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.SerializationConfig;
@@ -18,9 +19,11 @@ import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +50,8 @@ final class ComponentsOnly extends BeanSerializerModifier {
     }
 
     @Override
-    public List<BeanPropertyWriter> changeProperties(SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> writers) {
+    public List<BeanPropertyWriter> changeProperties(
+            SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> writers) {
         Class<?> type = bean.getBeanClass();
         if (!type.isRecord()) {
             return writers;
@@ -65,11 +69,37 @@ final class ComponentsOnly extends BeanSerializerModifier {
                 kept.add(writer);
             }
         }
+        if (creators(bean.getClassInfo()).findAny().isEmpty()) {
+            sort(kept, bean.getClassInfo(), writer -> javaNames.getOrDefault(writer.getName(), ""));
+        }
         return kept;
     }
 
+    /** The order of Jackson 2.18 and later. In earlier versions it depends on which components are annotated. */
+    private static void sort(
+            List<BeanPropertyWriter> writers, AnnotatedClass type, Function<BeanPropertyWriter, String> javaName) {
+        JsonPropertyOrder order = type.getAnnotation(JsonPropertyOrder.class);
+        List<String> listed = order == null ? List.of() : List.of(order.value());
+        int placed = (int) writers.stream()
+                .takeWhile(each -> each.getMetadata().hasIndex()
+                        || listed.contains(each.getName())
+                        || listed.contains(javaName.apply(each)))
+                .count();
+        Comparator<BeanPropertyWriter> componentsFirst =
+                Comparator.comparing(each -> !Classes.hasComponent(type.getRawType(), javaName.apply(each)));
+        writers.subList(placed, writers.size()).sort(componentsFirst.thenComparing(BeanPropertyWriter::getName));
+    }
+
+    private static Stream<AnnotatedWithParams> creators(AnnotatedClass type) {
+        return Stream.<AnnotatedWithParams>concat(type.getConstructors().stream(), type.getFactoryMethods().stream())
+                .filter(creator -> creator.hasAnnotation(JsonCreator.class));
+    }
+
     private static @Nullable Field field(Class<?> type, String name) {
-        return Classes.valueFields(type).stream().filter(field -> field.getName().equals(name)).findAny().orElse(null);
+        return Classes.valueFields(type).stream()
+                .filter(field -> field.getName().equals(name))
+                .findAny()
+                .orElse(null);
     }
 
     /** Whether annotations make the reader depend on a property that is not a component. */
@@ -78,11 +108,12 @@ final class ComponentsOnly extends BeanSerializerModifier {
         return type.hasAnnotation(JsonDeserialize.class)
                 || type.hasAnnotation(JsonFormat.class)
                 || (typeInfo != null && typeInfo.property().equals(name))
-                || Stream.<AnnotatedWithParams>concat(type.getConstructors().stream(), type.getFactoryMethods().stream())
-                        .filter(creator -> creator.hasAnnotation(JsonCreator.class))
-                        .flatMap(creator -> IntStream.range(0, creator.getParameterCount()).mapToObj(creator::getParameter))
+                || creators(type)
+                        .flatMap(creator ->
+                                IntStream.range(0, creator.getParameterCount()).mapToObj(creator::getParameter))
                         .map(parameter -> parameter.getAnnotation(JsonProperty.class))
-                        .anyMatch(property -> property != null && property.value().equals(name));
+                        .anyMatch(
+                                property -> property != null && property.value().equals(name));
     }
 
     private static final class Naming extends DefaultAccessorNamingStrategy.RecordNaming {

@@ -3,7 +3,6 @@ package io.concordat.records;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the work on a deeply nested value with a large stack. Jackson recurses, and the allowed depth can overflow a
@@ -13,7 +12,7 @@ final class DeepStack extends Thread {
     private static final int LEVELS_ON_ANY_STACK = 64;
     private static final long STACK_BYTES = 32 << 20;
 
-    interface Work<T extends @Nullable Object> {
+    interface Work<T> {
         T run() throws IOException;
     }
 
@@ -34,7 +33,7 @@ final class DeepStack extends Thread {
         }
     }
 
-    static <T extends @Nullable Object> T ifNeeded(Work<T> work) throws IOException {
+    static <T> T ifNeeded(Work<T> work) throws IOException {
         try {
             return work.run();
         } catch (Needed deep) {
@@ -42,15 +41,16 @@ final class DeepStack extends Thread {
         }
     }
 
-    private static <T extends @Nullable Object> T onNewThread(Work<T> work) throws IOException {
+    private static <T> T onNewThread(Work<T> work) throws IOException {
         CompletableFuture<T> result = new CompletableFuture<>();
         new DeepStack(() -> {
-            try {
-                result.complete(work.run());
-            } catch (Throwable e) {
-                result.completeExceptionally(e);
-            }
-        }).start();
+                    try {
+                        result.complete(work.run());
+                    } catch (Throwable e) {
+                        result.completeExceptionally(e);
+                    }
+                })
+                .start();
         try {
             return result.join(); // An interrupt must not change the result of a command.
         } catch (CompletionException e) {

@@ -1,6 +1,5 @@
 package io.concordat.records;
 
-
 /** The ways to write a value, in the order in which they are tried. One reader reads both. */
 enum Form {
     /** State hashes cover these bytes, so they must never change for a value that comes back equal. */

@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads {@code [name, value]} of a record or an enum that has left its sealed interface since. */
 final class FormerSealedTypes extends DeserializationProblemHandler {
     @Override
-    public Object handleUnexpectedToken(DeserializationContext context, JavaType type, @Nullable JsonToken token, JsonParser parser, @Nullable String message) throws IOException {
+    public Object handleUnexpectedToken(
+            DeserializationContext context,
+            JavaType type,
+            @Nullable JsonToken token,
+            JsonParser parser,
+            @Nullable String message)
+            throws IOException {
         if (token != JsonToken.START_ARRAY
                 || !(type.isRecordType() || type.isEnumType())
                 || !type.getRawClass().getSimpleName().equals(parser.nextTextValue())

@@ -37,7 +37,9 @@ final class InputLimits {
                     .maxNumberLength(MAX_NUMBER_BYTES);
             if (minor >= 16) {
                 reading.maxNameLength(Integer.MAX_VALUE);
-                factory.setStreamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build());
+                factory.setStreamWriteConstraints(StreamWriteConstraints.builder()
+                        .maxNestingDepth(Integer.MAX_VALUE)
+                        .build());
             }
             factory.setStreamReadConstraints(reading.build());
         }
@@ -65,7 +67,7 @@ final class InputLimits {
     }
 
     static void checkDepth(int depth) throws IOException {
-DeepStack.reached(depth);
+        DeepStack.reached(depth);
         if (depth > MAX_DEPTH) {
             throw exceeded("a value with more than " + MAX_DEPTH + " levels");
         }
@@ -101,8 +103,8 @@ DeepStack.reached(depth);
      */
     private static void checkHeads(Bytes bytes) throws IOException {
         int at = 0;
-int decimalParts = 0;
-boolean decimalTag = false;
+        int decimalParts = 0;
+        boolean decimalTag = false;
         while (at < bytes.length()) {
             int head = bytes.get(at++) & 0xff;
             int major = head >> 5;
@@ -115,15 +117,16 @@ boolean decimalTag = false;
             if (major == CBORConstants.MAJOR_TYPE_TAG && argument == STRING_REFERENCES_TAG) {
                 throw new IOException("references to strings are not supported");
             }
-if (major == CBORConstants.MAJOR_TYPE_TAG) {
-decimalTag |= argument == CBORConstants.TAG_DECIMAL_FRACTION;
-continue;
-}
-if (decimalParts > 0 && (major > CBORConstants.MAJOR_TYPE_BYTES || info == CBORConstants.SUFFIX_INDEFINITE)) {
-throw new IOException("a decimal whose parts are not integers");
-}
-decimalParts = decimalTag && major == CBORConstants.MAJOR_TYPE_ARRAY ? 2 : Math.max(0, decimalParts - 1);
-decimalTag = false;
+            if (major == CBORConstants.MAJOR_TYPE_TAG) {
+                decimalTag |= argument == CBORConstants.TAG_DECIMAL_FRACTION;
+                continue;
+            }
+            if (decimalParts > 0
+                    && (major > CBORConstants.MAJOR_TYPE_BYTES || info == CBORConstants.SUFFIX_INDEFINITE)) {
+                throw new IOException("a decimal whose parts are not integers");
+            }
+            decimalParts = decimalTag && major == CBORConstants.MAJOR_TYPE_ARRAY ? 2 : Math.max(0, decimalParts - 1);
+            decimalTag = false;
             if (major == CBORConstants.MAJOR_TYPE_BYTES || major == CBORConstants.MAJOR_TYPE_TEXT) {
                 if (argument < 0 || argument > bytes.length() - at) {
                     throw new IOException("a string is longer than the input");

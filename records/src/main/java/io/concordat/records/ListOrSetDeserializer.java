@@ -28,7 +28,8 @@ final class ListOrSetDeserializer extends DelegatingDeserializer {
     }
 
     @Override
-    public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) throws JsonMappingException {
+    public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property)
+            throws JsonMappingException {
         JavaType declared = context.getContextualType();
         JsonDeserializer<?> list = context.handleSecondaryContextualization(_delegatee, property, declared);
         return declared != null && declared.isTypeOrSuperTypeOf(Collection.class) ? newDelegatingInstance(list) : list;

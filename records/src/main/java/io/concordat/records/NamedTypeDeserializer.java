@@ -27,9 +27,12 @@ final class NamedTypeDeserializer extends AsArrayTypeDeserializer {
     static TypeResolverBuilder<?> resolver() {
         StdTypeResolverBuilder resolver = new StdTypeResolverBuilder() {
             @Override
-            public TypeDeserializer buildTypeDeserializer(DeserializationConfig config, JavaType base, Collection<NamedType> cases) {
+            public TypeDeserializer buildTypeDeserializer(
+                    DeserializationConfig config, JavaType base, Collection<NamedType> cases) {
                 TypeDeserializer named = super.buildTypeDeserializer(config, base, cases);
-                return base.isRecordType() || base.isEnumType() ? new NamedTypeDeserializer((AsArrayTypeDeserializer) named, null) : named;
+                return base.isRecordType() || base.isEnumType()
+                        ? new NamedTypeDeserializer((AsArrayTypeDeserializer) named, null)
+                        : named;
             }
         };
         return resolver.init(JsonTypeInfo.Id.NAME, null).inclusion(JsonTypeInfo.As.WRAPPER_ARRAY);

@@ -36,11 +36,13 @@ final class OptionalTypes extends SimpleModule {
             Optional.class, new Kind(Object.class, Optional.empty(), Optional::of),
             OptionalInt.class, new Kind(Integer.class, OptionalInt.empty(), value -> OptionalInt.of((Integer) value)),
             OptionalLong.class, new Kind(Long.class, OptionalLong.empty(), value -> OptionalLong.of((Long) value)),
-            OptionalDouble.class, new Kind(Double.class, OptionalDouble.empty(), value -> OptionalDouble.of((Double) value)));
+            OptionalDouble.class,
+                    new Kind(Double.class, OptionalDouble.empty(), value -> OptionalDouble.of((Double) value)));
 
     private record Kind(Class<?> content, Object empty, Function<Object, Object> present) {
         JavaType listType(JavaType optional, TypeFactory types) {
-            return types.constructCollectionType(List.class, optional.hasGenericTypes() ? optional.containedType(0) : types.constructType(content));
+            return types.constructCollectionType(
+                    List.class, optional.hasGenericTypes() ? optional.containedType(0) : types.constructType(content));
         }
     }
 
@@ -65,14 +67,16 @@ final class OptionalTypes extends SimpleModule {
     public void setupModule(SetupContext context) {
         context.addSerializers(new Serializers.Base() {
             @Override
-            public @Nullable JsonSerializer<?> findSerializer(SerializationConfig config, JavaType type, BeanDescription bean) {
+            public @Nullable JsonSerializer<?> findSerializer(
+                    SerializationConfig config, JavaType type, BeanDescription bean) {
                 Kind kind = KINDS.get(type.getRawClass());
                 return kind == null ? null : new Writer(kind.listType(type, config.getTypeFactory()), null);
             }
         });
         context.addDeserializers(new Deserializers.Base() {
             @Override
-            public @Nullable JsonDeserializer<?> findBeanDeserializer(JavaType type, DeserializationConfig config, BeanDescription bean) {
+            public @Nullable JsonDeserializer<?> findBeanDeserializer(
+                    JavaType type, DeserializationConfig config, BeanDescription bean) {
                 Kind kind = KINDS.get(type.getRawClass());
                 return kind == null ? null : new Reader(kind, kind.listType(type, config.getTypeFactory()), null);
             }
@@ -89,7 +93,8 @@ final class OptionalTypes extends SimpleModule {
         }
 
         @Override
-        public JsonSerializer<?> createContextual(SerializerProvider provider, @Nullable BeanProperty property) throws JsonMappingException {
+        public JsonSerializer<?> createContextual(SerializerProvider provider, @Nullable BeanProperty property)
+                throws JsonMappingException {
             return new Writer(listType, provider.findValueSerializer(listType, property));
         }
 
@@ -111,7 +116,8 @@ final class OptionalTypes extends SimpleModule {
         }
 
         @Override
-        public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) throws JsonMappingException {
+        public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property)
+                throws JsonMappingException {
             return new Reader(kind, listType, context.findContextualValueDeserializer(listType, property));
         }
 

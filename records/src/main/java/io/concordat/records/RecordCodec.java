@@ -9,6 +9,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -78,14 +79,16 @@ public final class RecordCodec<T> implements Codec<T> {
         try {
             return DeepStack.ifNeeded(() -> write(value));
         } catch (IOException | RuntimeException e) {
-            throw new IllegalArgumentException("a " + value.getClass().getName() + " cannot be encoded: " + explain(e), e);
+            throw new IllegalArgumentException(
+                    "a " + value.getClass().getName() + " cannot be encoded: " + explain(e), e);
         }
     }
 
     private Bytes write(T value) throws IOException {
         Difference difference = null;
         for (Form form : Form.values()) {
-            ObjectWriter writer = writers.computeIfAbsent(form, f -> Mappers.create(type, f).writerFor(type));
+            ObjectWriter writer =
+                    writers.computeIfAbsent(form, f -> Mappers.create(type, f).writerFor(type));
             Bytes bytes = CanonicalGenerator.encode(writer, value);
             difference = new ValueComparison().compare(value, read(bytes));
             if (difference == null) {
@@ -99,7 +102,7 @@ public final class RecordCodec<T> implements Codec<T> {
     public T decode(Bytes bytes) throws MalformedException {
         @Nullable T value;
         try {
-            value = DeepStack.<@Nullable T>ifNeeded(() -> read(bytes));
+            value = DeepStack.ifNeeded(() -> Optional.ofNullable(read(bytes))).orElse(null);
         } catch (IOException | RuntimeException e) {
             // A record may refuse values in its constructor.
             throw new MalformedException("not a " + type.getSimpleName() + ": " + explain(e));

@@ -34,7 +34,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code java.time} as ISO 8601 text, {@link Bytes} as a byte string, and bounded decimals. Jackson's module for time is
+ * {@code java.time} as ISO 8601 text, {@link Bytes} as a byte string, and bounded decimals. Jackson's time module is
  * not used: its output would then have to be the same in every version that a host program may choose.
  */
 final class ScalarTypes extends SimpleModule {
@@ -59,7 +59,9 @@ final class ScalarTypes extends SimpleModule {
         text(YearMonth.class, DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT)::format, YearMonth::parse);
 
         key(Bytes.class, Bytes::toHex, Bytes::fromHex);
-        write(Bytes.class, (bytes, out) -> out.writeBinary(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
+        write(
+                Bytes.class,
+                (bytes, out) -> out.writeBinary(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
         read(Bytes.class, (parser, context) -> Bytes.wrap(parser.getBinaryValue()));
         read(BigDecimal.class, (parser, context) -> {
             BigDecimal value = NumberDeserializers.BigDecimalDeserializer.instance.deserialize(parser, context);
@@ -75,15 +77,18 @@ final class ScalarTypes extends SimpleModule {
         int zone = text.indexOf('[');
         return zone < 0 || !text.endsWith("]")
                 ? OffsetDateTime.parse(text).toZonedDateTime()
-                : OffsetDateTime.parse(text.substring(0, zone)).atZoneSameInstant(ZoneId.of(text.substring(zone + 1, text.length() - 1)));
+                : OffsetDateTime.parse(text.substring(0, zone))
+                        .atZoneSameInstant(ZoneId.of(text.substring(zone + 1, text.length() - 1)));
     }
 
     private <T> void text(Class<T> type, Function<T, String> print, Function<String, T> parse) {
         key(type, print, parse);
         write(type, (value, out) -> out.writeString(print.apply(value)));
-        read(type, (parser, context) -> parser.hasToken(JsonToken.VALUE_STRING)
-                ? parse.apply(parser.getText())
-                : type.cast(context.handleUnexpectedToken(type, parser)));
+        read(
+                type,
+                (parser, context) -> parser.hasToken(JsonToken.VALUE_STRING)
+                        ? parse.apply(parser.getText())
+                        : type.cast(context.handleUnexpectedToken(type, parser)));
     }
 
     private <T> void key(Class<T> type, Function<T, String> print, Function<String, T> parse) {
@@ -128,6 +133,7 @@ final class ScalarTypes extends SimpleModule {
     }
 
     private interface Reader<T> {
-        @Nullable T read(JsonParser parser, DeserializationContext context) throws IOException;
+        @Nullable
+        T read(JsonParser parser, DeserializationContext context) throws IOException;
     }
 }

@@ -20,10 +20,12 @@ class SealedTypes extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1L;
 
     /** These implement a sealed interface in JDK 17. The list is fixed, because each JDK seals more of its types. */
-    private static final Set<Class<?>> NAMED_IN_JDK = Set.of(String.class, Integer.class, Long.class, Float.class, Double.class);
+    private static final Set<Class<?>> NAMED_IN_JDK =
+            Set.of(String.class, Integer.class, Long.class, Float.class, Double.class);
 
     @Override
-    public @Nullable TypeResolverBuilder<?> findTypeResolver(MapperConfig<?> config, AnnotatedClass type, JavaType base) {
+    public @Nullable TypeResolverBuilder<?> findTypeResolver(
+            MapperConfig<?> config, AnnotatedClass type, JavaType base) {
         TypeResolverBuilder<?> declared = super.findTypeResolver(config, type, base);
         return declared == null && named(type.getRawType()) ? NamedTypeDeserializer.resolver() : declared;
     }
@@ -33,7 +35,8 @@ class SealedTypes extends JacksonAnnotationIntrospector {
         if (Classes.inJdk(type)) {
             return NAMED_IN_JDK.contains(type);
         }
-        return hasCases(type) || Arrays.stream(Classes.declared(type).getInterfaces()).anyMatch(SealedTypes::hasCases);
+        return hasCases(type)
+                || Arrays.stream(Classes.declared(type).getInterfaces()).anyMatch(SealedTypes::hasCases);
     }
 
     /** An enum whose constants have bodies is sealed too (JLS 8.9). */
@@ -70,6 +73,8 @@ class SealedTypes extends JacksonAnnotationIntrospector {
     @Override
     public @Nullable String findTypeName(AnnotatedClass type) {
         String declared = super.findTypeName(type);
-        return declared == null && named(type.getRawType()) ? Classes.declared(type.getRawType()).getSimpleName() : declared;
+        return declared == null && named(type.getRawType())
+                ? Classes.declared(type.getRawType()).getSimpleName()
+                : declared;
     }
 }

@@ -1,6 +1,5 @@
 package io.concordat.records;
 
-import java.util.AbstractSet;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -21,6 +20,7 @@ import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,8 +38,19 @@ final class SetsAndMaps extends SimpleModule {
      * The hash codes of these types follow from their values. Their hash tables stay hash tables: a command in an
      * existing log may iterate over one, and must find the order that it found first.
      */
-    private static final Set<Class<?>> HASHED_BY_VALUE = Set.of(String.class, Character.class, Boolean.class, Byte.class, Short.class,
-            Integer.class, Long.class, Float.class, Double.class, BigInteger.class, BigDecimal.class, UUID.class);
+    private static final Set<Class<?>> HASHED_BY_VALUE = Set.of(
+            String.class,
+            Character.class,
+            Boolean.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            Float.class,
+            Double.class,
+            BigInteger.class,
+            BigDecimal.class,
+            UUID.class);
 
     SetsAndMaps(Form form) {
         setSerializerModifier(new Writing(form));
@@ -51,10 +62,12 @@ final class SetsAndMaps extends SimpleModule {
         super.setupModule(context);
         context.addValueInstantiators((config, bean, standard) -> {
             JavaType type = bean.getType();
-            if (type.hasRawClass(HashSet.class) && !HASHED_BY_VALUE.contains(type.getContentType().getRawClass())) {
+            if (type.hasRawClass(HashSet.class)
+                    && !HASHED_BY_VALUE.contains(type.getContentType().getRawClass())) {
                 return creating(type, LinkedHashSet::new);
             }
-            if (type.hasRawClass(HashMap.class) && !HASHED_BY_VALUE.contains(type.getKeyType().getRawClass())) {
+            if (type.hasRawClass(HashMap.class)
+                    && !HASHED_BY_VALUE.contains(type.getKeyType().getRawClass())) {
                 return creating(type, LinkedHashMap::new);
             }
             return standard;
@@ -87,19 +100,24 @@ final class SetsAndMaps extends SimpleModule {
         }
 
         @Override
-        public JsonSerializer<?> modifyCollectionSerializer(SerializationConfig config, CollectionType type, BeanDescription bean, JsonSerializer<?> standard) {
+        public JsonSerializer<?> modifyCollectionSerializer(
+                SerializationConfig config, CollectionType type, BeanDescription bean, JsonSerializer<?> standard) {
             JsonSerializer<?> writer = standard;
             if (standard instanceof EnumSetSerializer) {
                 // It leaves out the names of sealed types, so an equal HashSet would get other bytes.
                 JavaType element = type.getContentType();
-                writer = new CollectionSerializer(element, false, BeanSerializerFactory.instance.createTypeSerializer(config, element), null);
+                writer = new CollectionSerializer(
+                        element, false, BeanSerializerFactory.instance.createTypeSerializer(config, element), null);
             }
             boolean byElement = writer instanceof CollectionSerializer || writer instanceof StringCollectionSerializer;
-            return byElement && (type.isTypeOrSubTypeOf(Set.class) || type.isTypeOrSuperTypeOf(AbstractSet.class)) ? new SortingSerializer(type, writer, form, null) : standard;
+            return byElement && (type.isTypeOrSubTypeOf(Set.class) || type.isTypeOrSuperTypeOf(AbstractSet.class))
+                    ? new SortingSerializer(type, writer, form, null)
+                    : standard;
         }
 
         @Override
-        public JsonSerializer<?> modifyMapSerializer(SerializationConfig config, MapType type, BeanDescription bean, JsonSerializer<?> standard) {
+        public JsonSerializer<?> modifyMapSerializer(
+                SerializationConfig config, MapType type, BeanDescription bean, JsonSerializer<?> standard) {
             return standard instanceof MapSerializer ? new SortingSerializer(type, standard, form, null) : standard;
         }
     }
@@ -109,7 +127,8 @@ final class SetsAndMaps extends SimpleModule {
 
         /** Jackson has already replaced {@code Collection} and {@code Iterable} by {@code ArrayList}. */
         @Override
-        public JsonDeserializer<?> modifyCollectionDeserializer(DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> standard) {
+        public JsonDeserializer<?> modifyCollectionDeserializer(
+                DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> standard) {
             return type.hasRawClass(ArrayList.class) ? new ListOrSetDeserializer(standard) : standard;
         }
     }

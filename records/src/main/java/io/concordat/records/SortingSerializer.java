@@ -1,6 +1,5 @@
 package io.concordat.records;
 
-import java.util.Collection;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.type.WritableTypeId;
@@ -17,6 +16,7 @@ import com.fasterxml.jackson.databind.ser.std.MapSerializer;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SortingSerializer extends ContainerSerializer<Object> implements ContextualSerializer {
     private static final long serialVersionUID = 1L;
+    private static final Comparator<@Nullable Object> NO_ORDER = Comparator.comparingInt(any -> 0);
 
     private final JavaType type;
     private final transient JsonSerializer<Object> standard;
@@ -58,11 +59,11 @@ final class SortingSerializer extends ContainerSerializer<Object> implements Con
             standard.serialize(sorted(map, out, provider), out, provider);
             return;
         }
-if (!(value instanceof Set<?> set)) {
-standard.serialize(value, out, provider);
-return;
-}
-List<@Nullable Object> elements = new ArrayList<>(set);
+        if (!(value instanceof Set<?> set)) {
+            standard.serialize(value, out, provider);
+            return;
+        }
+        List<@Nullable Object> elements = new ArrayList<>(set);
         // A component that is declared as a LinkedHashSet keeps its order, as a list does.
         if (!declares(LinkedHashSet.class)) {
             elements.sort(order(elements, Collections::singletonList, out, provider));
@@ -74,7 +75,8 @@ List<@Nullable Object> elements = new ArrayList<>(set);
     }
 
     @Override
-    public void serializeWithType(Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer types) throws IOException {
+    public void serializeWithType(Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer types)
+            throws IOException {
         // With a scalar token Jackson writes only the name, and leaves the array to this class.
         JsonToken shape = value instanceof Map ? JsonToken.START_OBJECT : JsonToken.VALUE_EMBEDDED_OBJECT;
         WritableTypeId id = types.writeTypePrefix(out, types.typeId(value, shape));
@@ -92,7 +94,7 @@ List<@Nullable Object> elements = new ArrayList<>(set);
         if (keys.contains(null)) {
             throw JsonMappingException.from(out, "a map with null as a key");
         }
-        Function<@Nullable Object, Object> alone = key -> copy(map, Collections.singletonList(key), (a, b) -> 0);
+        Function<@Nullable Object, Object> alone = key -> copy(map, Collections.singletonList(key), NO_ORDER);
         return copy(map, keys, order(keys, alone, out, provider));
     }
 
@@ -103,12 +105,14 @@ List<@Nullable Object> elements = new ArrayList<>(set);
     }
 
     /** {@code alone} makes a container with one element, so that annotations for the elements apply to it. */
-    private Comparator<@Nullable Object> order(List<?> elements, Function<@Nullable Object, Object> alone, JsonGenerator out, SerializerProvider provider) throws IOException {
+    private Comparator<@Nullable Object> order(
+            List<?> elements, Function<@Nullable Object, Object> alone, JsonGenerator out, SerializerProvider provider)
+            throws IOException {
         if (elements.size() < 2) {
-            return (a, b) -> 0;
+            return NO_ORDER;
         }
         boolean natural = haveNaturalOrder(elements);
-        Comparator<@Nullable Object> first = natural ? SortingSerializer::compareNaturally : (a, b) -> 0;
+        Comparator<@Nullable Object> first = natural ? SortingSerializer::compareNaturally : NO_ORDER;
         if (natural && withoutTies(elements, first)) {
             return first;
         }
@@ -161,8 +165,13 @@ List<@Nullable Object> elements = new ArrayList<>(set);
     }
 
     @Override
-    public JsonSerializer<?> createContextual(SerializerProvider provider, @Nullable BeanProperty property) throws JsonMappingException {
-        return new SortingSerializer(type, provider.handleSecondaryContextualization(standard, property), form, property == null ? null : property.getType());
+    public JsonSerializer<?> createContextual(SerializerProvider provider, @Nullable BeanProperty property)
+            throws JsonMappingException {
+        return new SortingSerializer(
+                type,
+                provider.handleSecondaryContextualization(standard, property),
+                form,
+                property == null ? null : property.getType());
     }
 
     @Override

@@ -39,7 +39,8 @@ final class TypeCheck {
 
     TypeCheck(ObjectMapper mapper) {
         this.mapper = mapper;
-        this.context = ((DefaultDeserializationContext) mapper.getDeserializationContext()).createDummyInstance(mapper.getDeserializationConfig());
+        this.context = ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                .createDummyInstance(mapper.getDeserializationConfig());
     }
 
     /** Visits all parts before it asks Jackson about them, so that the innermost faulty part is named. */
@@ -88,11 +89,19 @@ final class TypeCheck {
         if (type.isAbstract() || type.isEnumType() || bean.findJsonValueAccessor() != null) {
             return parts;
         }
-        Set<String> ignored = context.getAnnotationIntrospector().findPropertyIgnoralByName(context.getConfig(), bean.getClassInfo()).getIgnored();
+        Set<String> ignored = context.getAnnotationIntrospector()
+                .findPropertyIgnoralByName(context.getConfig(), bean.getClassInfo())
+                .getIgnored();
         for (BeanPropertyDefinition property : bean.findProperties()) {
             AnnotatedMember member = property.getAccessor();
-            boolean stored = type.isRecordType() ? Classes.hasComponent(type.getRawClass(), property.getInternalName()) : property.couldDeserialize();
-            if (stored && member != null && !ignored.contains(property.getName()) && !customized(member) && !member.hasAnnotation(JsonTypeInfo.class)) {
+            boolean stored = type.isRecordType()
+                    ? Classes.hasComponent(type.getRawClass(), property.getInternalName())
+                    : property.couldDeserialize();
+            if (stored
+                    && member != null
+                    && !ignored.contains(property.getName())
+                    && !customized(member)
+                    && !member.hasAnnotation(JsonTypeInfo.class)) {
                 parts.put(path + "." + property.getInternalName(), member.getType());
             }
         }
@@ -101,7 +110,12 @@ final class TypeCheck {
 
     private List<Class<?>> cases(JavaType type) {
         List<NamedType> named = context.getAnnotationIntrospector().findSubtypes(annotations(type));
-        return named == null ? List.of() : named.stream().<Class<?>>map(NamedType::getType).filter(each -> !type.hasRawClass(each) && type.isTypeOrSuperTypeOf(each)).toList();
+        return named == null
+                ? List.of()
+                : named.stream()
+                        .<Class<?>>map(NamedType::getType)
+                        .filter(each -> !type.hasRawClass(each) && type.isTypeOrSuperTypeOf(each))
+                        .toList();
     }
 
     private JavaType specialized(JavaType type, Class<?> subtype) {
@@ -130,14 +144,17 @@ final class TypeCheck {
         if (Classes.hasGeneratedToString(key.getRawClass())) {
             // Jackson would write "Id[name=a]" and pass all of that to the constructor.
             BeanDescription bean = mapper.getSerializationConfig().introspect(key);
-            if (bean.findJsonKeyAccessor() == null && bean.findJsonValueAccessor() == null && !customized(bean.getClassInfo())) {
+            if (bean.findJsonKeyAccessor() == null
+                    && bean.findJsonValueAccessor() == null
+                    && !customized(bean.getClassInfo())) {
                 throw refusal(path, key, reason);
             }
         }
     }
 
     private static void checkComparable(JavaType type, String path) {
-        if (Classes.inJdk(type.getRawClass()) && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class))) {
+        if (Classes.inJdk(type.getRawClass())
+                && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class))) {
             JavaType key = type.isMapLikeType() ? type.getKeyType() : type.getContentType();
             if (key.isFinal() && !key.isTypeOrSubTypeOf(Comparable.class)) {
                 throw refusal(path, type, "a comparator is not stored; make the elements Comparable, or use a list");
@@ -147,20 +164,24 @@ final class TypeCheck {
 
     private void checkReadable(JavaType type, String path) throws JsonMappingException {
         JsonDeserializer<?> reader = context.findContextualValueDeserializer(type, null);
-        if (!cases(type).isEmpty() || annotations(type).hasAnnotation(JsonTypeInfo.class) || annotations(type).hasAnnotation(JsonIgnoreType.class)) {
+        if (!cases(type).isEmpty()
+                || annotations(type).hasAnnotation(JsonTypeInfo.class)
+                || annotations(type).hasAnnotation(JsonIgnoreType.class)) {
             return;
         }
         if (reader instanceof AbstractDeserializer) {
             throw refusal(path, type, "its implementations are unknown; use a record or a sealed interface");
         }
-        if (reader instanceof UnsupportedTypeDeserializer || (reader instanceof BeanDeserializerBase bean && !restores(bean, type.getRawClass()))) {
+        if (reader instanceof UnsupportedTypeDeserializer
+                || (reader instanceof BeanDeserializerBase bean && !restores(bean, type.getRawClass()))) {
             throw refusal(path, type, "it cannot be built from stored values; use a record");
         }
     }
 
     /** Classes of the JDK such as Thread and BitSet look like beans, but their properties are not their state. */
     private static boolean restores(BeanDeserializerBase bean, Class<?> type) {
-        return bean.getValueInstantiator().canInstantiate() && (!Classes.inJdk(type) || (Classes.hasEquals(type) && bean.getPropertyCount() > 0));
+        return bean.getValueInstantiator().canInstantiate()
+                && (!Classes.inJdk(type) || (Classes.hasEquals(type) && bean.getPropertyCount() > 0));
     }
 
     private static String adviceForModule(Class<?> type) {
@@ -170,6 +191,7 @@ final class TypeCheck {
     }
 
     private static IllegalArgumentException refusal(String path, JavaType type, String reason) {
-        return new IllegalArgumentException("RecordCodec does not support " + type.toCanonical() + " in " + path + ": " + reason);
+        return new IllegalArgumentException(
+                "RecordCodec does not support " + type.toCanonical() + " in " + path + ": " + reason);
     }
 }

@@ -25,7 +25,8 @@ final class ValueComparison {
     /** The objects that are being compared. Back references form cycles. */
     private final Set<Object> open = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
-    @Nullable Difference compare(@Nullable Object given, @Nullable Object read) {
+    @Nullable
+    Difference compare(@Nullable Object given, @Nullable Object read) {
         if (given == null || read == null) {
             return unless(given == null && read == null, given, read);
         }
@@ -65,7 +66,8 @@ final class ValueComparison {
         if (given instanceof Calendar a && read instanceof Calendar b) {
             return a.compareTo(b) == 0 && a.getTimeZone().hasSameRules(b.getTimeZone());
         }
-        return given.equals(read) || (!Classes.hasEquals(given.getClass()) && given.toString().equals(read.toString()));
+        return given.equals(read)
+                || (!Classes.hasEquals(given.getClass()) && given.toString().equals(read.toString()));
     }
 
     private @Nullable Difference fields(Object given, Object read) {

@@ -39,18 +39,53 @@ import org.jspecify.annotations.Nullable;
 /** Draws values of all supported kinds. Equal seeds give equal values, in collections that {@code layout} chooses. */
 @SuppressWarnings("NonApiType") // Users declare such components.
 final class RandomValues {
-    enum Extra { MEAL, WIFI, LOUNGE { @Override public String toString() { return "lounge"; } }, PARKING, INSURANCE }
-    sealed interface Value {}
-    enum Mark implements Value { PLAIN, WITH_BODY {} }
-    record Scalars(long l, Integer i, double d, Float f, boolean b, String s, UUID id, Bytes bytes) implements Value {
-        public String getS() { return String.format(Locale.getDefault(), "%.2f", d); }
+    enum Extra {
+        MEAL,
+        WIFI,
+        LOUNGE {
+            @Override
+            public String toString() {
+                return "lounge";
+            }
+        },
+        PARKING,
+        INSURANCE
     }
+
+    sealed interface Value {}
+
+    enum Mark implements Value {
+        PLAIN,
+        WITH_BODY {}
+    }
+
+    record Scalars(long l, Integer i, double d, Float f, boolean b, String s, UUID id, Bytes bytes) implements Value {
+        public String getS() {
+            return String.format(Locale.getDefault(), "%.2f", d);
+        }
+    }
+
     record Big(BigInteger integer, BigDecimal decimal, Set<BigDecimal> prices) implements Value {}
-    record Times(Instant at, Duration time, Period period, LocalDate day, LocalTime clock, LocalDateTime local) implements Value {}
-    record Zoned(ZonedDateTime at, OffsetDateTime offset, OffsetTime clock, Year year, YearMonth month, MonthDay day) implements Value {}
-    record Maybe(Optional<Value> value, Optional<Optional<Long>> nested, List<Optional<String>> list, OptionalLong number) implements Value {}
-    record Sets(Set<Extra> extras, Set<String> names, Set<Value> values, Set<Set<Extra>> nested, Set<Mark> marks) implements Value {}
-    record Maps(Map<String, Value> values, HashMap<Extra, Long> extras, Map<ZoneId, Set<Instant>> zones, Map<Bytes, Map<LocalDate, DayOfWeek>> days) implements Value {}
+
+    record Times(Instant at, Duration time, Period period, LocalDate day, LocalTime clock, LocalDateTime local)
+            implements Value {}
+
+    record Zoned(ZonedDateTime at, OffsetDateTime offset, OffsetTime clock, Year year, YearMonth month, MonthDay day)
+            implements Value {}
+
+    record Maybe(
+            Optional<Value> value, Optional<Optional<Long>> nested, List<Optional<String>> list, OptionalLong number)
+            implements Value {}
+
+    record Sets(Set<Extra> extras, Set<String> names, Set<Value> values, Set<Set<Extra>> nested, Set<Mark> marks)
+            implements Value {}
+
+    record Maps(
+            Map<String, Value> values,
+            HashMap<Extra, Long> extras,
+            Map<ZoneId, Set<Instant>> zones,
+            Map<Bytes, Map<LocalDate, DayOfWeek>> days)
+            implements Value {}
 
     private final Random random;
     private final Random layout;
@@ -97,7 +132,9 @@ final class RandomValues {
             return scalar(plain);
         }
         try {
-            return plain.getDeclaredConstructors()[0].newInstance(Arrays.stream(plain.getRecordComponents()).map(each -> orNull(each.getGenericType(), depth)).toArray());
+            return plain.getDeclaredConstructors()[0].newInstance(Arrays.stream(plain.getRecordComponents())
+                    .map(each -> orNull(each.getGenericType(), depth))
+                    .toArray());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
@@ -131,21 +168,25 @@ final class RandomValues {
 
     private Object scalar(Class<?> type) {
         long number = random.nextLong() >> random.nextInt(64);
-        ZonedDateTime time = Instant.ofEpochSecond(number >> 10, pick(List.of(0, 1, 500_000_000))).atZone(ZoneId.of(pick(List.of("Z", "UTC", "GMT0", "-03:30", "UTC+01:00", "Asia/Tokyo"))));
+        ZonedDateTime time = Instant.ofEpochSecond(number >> 10, pick(List.of(0, 1, 500_000_000)))
+                .atZone(ZoneId.of(pick(List.of("Z", "UTC", "GMT0", "-03:30", "UTC+01:00", "Asia/Tokyo"))));
         return switch (type.getSimpleName()) {
             case "long", "Long" -> number;
             case "Integer" -> (int) number;
-            case "double" -> pick(List.of(0.1, -0.0, Double.NEGATIVE_INFINITY, Double.longBitsToDouble(-1L - layout.nextInt(9))));
+            case "double" ->
+                pick(List.of(0.1, -0.0, Double.NEGATIVE_INFINITY, Double.longBitsToDouble(-1L - layout.nextInt(9))));
             case "Float" -> pick(List.of(1.5f, Float.MAX_VALUE, Float.intBitsToFloat(-1 - layout.nextInt(9))));
             case "boolean" -> number > 0;
-            case "String" -> pick(List.of("a", "I", "Aa", "BB", "ä\0", "東😀")).repeat(pick(List.of(0, 1, 1, 2, 30, 1_400)));
+            case "String" ->
+                pick(List.of("a", "I", "Aa", "BB", "ä\0", "東😀")).repeat(pick(List.of(0, 1, 1, 2, 30, 1_400)));
             case "UUID" -> new UUID(number, random.nextLong());
             case "Bytes" -> Bytes.wrap(BigInteger.valueOf(number).toByteArray());
             case "BigInteger" -> BigInteger.valueOf(number).pow(random.nextInt(6));
             case "BigDecimal" -> BigDecimal.valueOf(pick(List.of(1L, number))).setScale(random.nextInt(30));
             case "OptionalLong" -> number % 3 == 0 ? OptionalLong.empty() : OptionalLong.of(number);
             case "Instant" -> pick(List.of(time.toInstant(), Instant.MIN, Instant.MAX));
-            case "Duration" -> Duration.ofSeconds(pick(List.of(number, -1L, -60L, Long.MIN_VALUE, Long.MAX_VALUE)), time.getNano());
+            case "Duration" ->
+                Duration.ofSeconds(pick(List.of(number, -1L, -60L, Long.MIN_VALUE, Long.MAX_VALUE)), time.getNano());
             case "Period" -> Period.of((int) number, random.nextInt(30), -random.nextInt(3));
             case "LocalDate" -> time.toLocalDate();
             case "LocalTime" -> time.toLocalTime();

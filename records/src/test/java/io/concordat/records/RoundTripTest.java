@@ -3,6 +3,7 @@ package io.concordat.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.concordat.bytes.Bytes;
@@ -30,7 +31,9 @@ class RoundTripTest {
     }
 
     private static void comesBack(Object... values) {
-        assertThat(values).allSatisfy(value -> assertThat(RecordCodec.of(value.getClass()).decode(encode(value))).isEqualTo(value));
+        assertThat(values)
+                .allSatisfy(value -> assertThat(RecordCodec.of(value.getClass()).decode(encode(value)))
+                        .isEqualTo(value));
     }
 
     private static void refused(Object value, String... words) {
@@ -40,9 +43,18 @@ class RoundTripTest {
     record Plain(long price) {}
 
     record Cents(long price) {
-        public double getPrice() { return price / 100.0; }
-        public boolean isBroken() { throw new IllegalStateException(); }
-        @JsonProperty public Thread getOwner() { return Thread.currentThread(); }
+        public double getPrice() {
+            return price / 100.0;
+        }
+
+        public boolean isBroken() {
+            return List.of().get(0) == null;
+        }
+
+        @JsonProperty
+        public Thread getOwner() {
+            return Thread.currentThread();
+        }
     }
 
     @Test
@@ -52,30 +64,49 @@ class RoundTripTest {
     }
 
     record Masked(String card) {
-        @Override public String card() { return "****"; }
+        @Override
+        public String card() {
+            return "****";
+        }
     }
+
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     record Sparse(List<String> items) {}
+
     record Loose(Map<String, Object> map) {}
+
     record Some(Collection<String> some) {}
 
     @Test
     void whatThePlainFormWouldChangeComesBackToo() {
-        comesBack(new Masked("1234"), new Sparse(List.of()), new Loose(Map.of("long", 1L, "int", 1, "minus", -1L)), new Some(Set.of("a", "b")));
+        comesBack(
+                new Masked("1234"),
+                new Sparse(List.of()),
+                new Loose(Map.of("long", 1L, "int", 1, "minus", -1L)),
+                new Some(Set.of("a", "b")));
     }
 
     sealed interface Request {}
+
     sealed interface Read extends Request {}
+
     sealed interface Write extends Request {}
+
     record Swap(int value) implements Read, Write {}
-    enum Switch implements Write { ON {}, OFF }
+
+    enum Switch implements Write {
+        ON {},
+        OFF
+    }
+
     record Script(List<Request> requests, Set<Switch> set, EnumSet<Switch> exact) {}
 
     @Test
     void casesOfNestedInterfacesAndEnumsWithBodiesComeBack() {
         EnumSet<Switch> all = EnumSet.allOf(Switch.class);
         comesBack(new Script(List.of(new Swap(1), Switch.ON), all, all));
-        assertThat(encode(new Script(List.of(), all, all))).isEqualTo(encode(new Script(List.of(), Set.copyOf(all), all)));
+        assertThat(encode(new Script(List.of(), all, all)))
+                .isEqualTo(encode(new Script(List.of(), Set.copyOf(all), all)));
     }
 
     @Test
@@ -87,16 +118,25 @@ class RoundTripTest {
 
     interface Earlier {
         record Swap(int value) {}
-        enum Switch { ON }
+
+        enum Switch {
+            ON
+        }
     }
 
     @Test
     void aTypeMayJoinAndLeaveASealedInterface() throws MalformedException {
-        assertThat(RecordCodec.of(Swap.class).decode(encode(new Earlier.Swap(1)))).isEqualTo(new Swap(1));
-        assertThat(RecordCodec.of(Earlier.Swap.class).decode(encode(new Swap(1)))).isEqualTo(new Earlier.Swap(1));
-        assertThat(RecordCodec.of(Switch.class).decode(encode(Earlier.Switch.ON))).isEqualTo(Switch.ON);
-        assertThat(RecordCodec.of(Earlier.Switch.class).decode(RecordCodec.of(Switch.class).encode(Switch.ON))).isEqualTo(Earlier.Switch.ON);
-        assertThatThrownBy(() -> RecordCodec.of(Plain.class).decode(encode(new Swap(1)))).isInstanceOf(MalformedException.class);
+        assertThat(RecordCodec.of(Swap.class).decode(encode(new Earlier.Swap(1))))
+                .isEqualTo(new Swap(1));
+        assertThat(RecordCodec.of(Earlier.Swap.class).decode(encode(new Swap(1))))
+                .isEqualTo(new Earlier.Swap(1));
+        assertThat(RecordCodec.of(Switch.class).decode(encode(Earlier.Switch.ON)))
+                .isEqualTo(Switch.ON);
+        assertThat(RecordCodec.of(Earlier.Switch.class)
+                        .decode(RecordCodec.of(Switch.class).encode(Switch.ON)))
+                .isEqualTo(Earlier.Switch.ON);
+        assertThatThrownBy(() -> RecordCodec.of(Plain.class).decode(encode(new Swap(1))))
+                .isInstanceOf(MalformedException.class);
     }
 
     record Extended(Optional<String> note, @Nullable Boolean frozen, long price) {}
@@ -109,32 +149,68 @@ class RoundTripTest {
     }
 
     interface Open {}
+
     record Drawing(List<Optional<Open>> shapes) {}
+
     sealed interface Order {}
+
     record Draw(Drawing drawing) implements Order {}
+
     record Name(String text) {}
+
     record ByRecord(Map<Plain, Long> map) {}
+
     record ByName(Map<Name, Long> map) {}
+
     record Ranking(SortedSet<Name> names) {}
+
     record Flags(BitSet bits) {}
+
     record Task(Runnable work) {}
+
     record Failure(Exception cause) {}
+
     static final class Point {
         public final int sum;
-        Point(int x, int y) { sum = x + y; }
+
+        Point(int x, int y) {
+            sum = x + y;
+        }
     }
+
     record Place(Point point) {}
 
     @Test
     void anUnreadableTypeIsRefusedWithItsComponent() {
-        Map<Class<?>, String> components = Map.of(Order.class, "Order.Draw.drawing.shapes", ByRecord.class, "ByRecord.map", ByName.class, "ByName.map",
-                Ranking.class, "Ranking.names", Flags.class, "Flags.bits", Task.class, "Task.work", Failure.class, "Failure.cause", Place.class, "Place.point");
-        components.forEach((type, path) -> assertThatIllegalArgumentException().as(path).isThrownBy(() -> RecordCodec.of(type)).withMessageContaining(path));
+        Map<Class<?>, String> components = Map.of(
+                Order.class,
+                "Order.Draw.drawing.shapes",
+                ByRecord.class,
+                "ByRecord.map",
+                ByName.class,
+                "ByName.map",
+                Ranking.class,
+                "Ranking.names",
+                Flags.class,
+                "Flags.bits",
+                Task.class,
+                "Task.work",
+                Failure.class,
+                "Failure.cause",
+                Place.class,
+                "Place.point");
+        components.forEach((type, path) -> assertThatIllegalArgumentException()
+                .as(path)
+                .isThrownBy(() -> RecordCodec.of(type))
+                .withMessageContaining(path));
     }
 
     record Money(BigDecimal amount) {}
+
     record Doubled(int value) {
-        Doubled { value *= 2; }
+        Doubled {
+            value *= 2;
+        }
     }
 
     @Test
@@ -147,10 +223,12 @@ class RoundTripTest {
         refused(new Loose(Collections.singletonMap(null, "v")), "Loose.map", "null as a key");
         refused(new Name("a\ud83d"), "Name.text");
         refused(new Doubled(1), "Doubled.value");
-        assertThatIllegalArgumentException().isThrownBy(() -> RecordCodec.of(String.class).encode(null));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RecordCodec.of(String.class).encode(null));
     }
 
     record Chain(@Nullable Chain next) {}
+
     record Tree(int id, Set<Tree> children) {}
 
     @Test
@@ -165,8 +243,10 @@ class RoundTripTest {
             Bytes bytes = encode(deep);
             assertThat(encode(RecordCodec.of(deep.getClass()).decode(bytes))).isEqualTo(bytes);
         }
-assertThatThrownBy(() -> RecordCodec.of(Money.class).decode(Bytes.fromHex("c48200".repeat(50_000)))).hasMessageContaining("not integers");
+        assertThatThrownBy(() -> RecordCodec.of(Money.class).decode(Bytes.fromHex("c48200".repeat(50_000))))
+                .hasMessageContaining("not integers");
         refused(new Chain(chain), "1000 levels");
-        assertThatThrownBy(() -> RecordCodec.of(Chain.class).decode(Bytes.fromHex("bf646e657874".repeat(50_000)))).hasMessageContaining("1000 levels");
+        assertThatThrownBy(() -> RecordCodec.of(Chain.class).decode(Bytes.fromHex("bf646e657874".repeat(50_000))))
+                .hasMessageContaining("1000 levels");
     }
 }
