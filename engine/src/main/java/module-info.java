@@ -7,7 +7,9 @@ module io.concordat.engine {
 
     exports io.concordat.engine;
     exports io.concordat.engine.disk;
-    exports io.concordat.engine.internal.diagnosis to io.concordat.node, io.concordat.simulation;
+    exports io.concordat.engine.internal.diagnosis to
+            io.concordat.node,
+            io.concordat.simulation;
     exports io.concordat.engine.internal.execution to
             io.concordat.node;
     exports io.concordat.engine.internal.log to

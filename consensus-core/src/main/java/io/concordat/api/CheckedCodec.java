@@ -19,14 +19,17 @@ final class CheckedCodec<T> {
     Bytes encode(@Nullable T value) {
         Bytes bytes = value == null ? encodedNull() : codec.encode(value);
         if (bytes == null) {
-            throw new NullPointerException(this + (value == null
-                    ? " cannot encode null; use a value that stands for nothing"
-                    : " returned null from encode for a " + value.getClass().getName()));
+            throw new NullPointerException(this
+                    + (value == null
+                            ? " cannot encode null; use a value that stands for nothing"
+                            : " returned null from encode for a "
+                                    + value.getClass().getName()));
         }
         return bytes;
     }
 
-    @Nullable T decode(Bytes bytes) throws MalformedException {
+    @Nullable
+    T decode(Bytes bytes) throws MalformedException {
         if (bytes.equals(codec.nullBytes())) {
             return null;
         }

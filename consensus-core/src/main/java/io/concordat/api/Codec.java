@@ -1,8 +1,8 @@
 package io.concordat.api;
 
-import org.jspecify.annotations.Nullable;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns values into bytes and back. Equal values must give equal bytes on every replica: no hash order, no addresses,

@@ -48,7 +48,7 @@ public final class StateMap<V> {
         Bytes start = Bytes.utf8(prefix);
         state.scan(start, start, (key, value) -> {
             String name = key.toUtf8();
-visitor.accept(name, decode(name, value));
+            visitor.accept(name, decode(name, value));
             return true;
         });
     }
@@ -57,7 +57,10 @@ visitor.accept(name, decode(name, value));
         try {
             return codec.decode(value);
         } catch (MalformedException e) {
-            throw new IllegalStateException("the state holds a value that its codec cannot read: " + e.getMessage() + "; key '" + key + "', " + codec, e);
+            throw new IllegalStateException(
+                    "the state holds a value that its codec cannot read: " + e.getMessage() + "; key '" + key + "', "
+                            + codec,
+                    e);
         }
     }
 }

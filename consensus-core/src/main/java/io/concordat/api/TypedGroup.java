@@ -67,7 +67,9 @@ public final class TypedGroup<Q, R> {
                     + e.getMessage() + "; use the same codec on both sides"));
         } catch (RuntimeException | AssertionError e) {
             // The caller must learn that the command was executed, or it may submit it again.
-            OutcomeException unreadable = new OutcomeException(new Outcome.Unknown("it was executed, but the codec of replies (" + codec.replies().getClass().getName() + ") threw " + e));
+            OutcomeException unreadable =
+                    new OutcomeException(new Outcome.Unknown("it was executed, but the codec of replies ("
+                            + codec.replies().getClass().getName() + ") threw " + e));
             unreadable.addSuppressed(e);
             throw unreadable;
         }

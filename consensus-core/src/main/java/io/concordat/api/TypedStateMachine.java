@@ -1,9 +1,9 @@
 package io.concordat.api;
 
-import java.util.function.Function;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import java.util.function.Function;
 
 /**
  * A state machine whose commands, queries and replies are values instead of bytes. {@link TypedGroup} is its client
@@ -17,11 +17,11 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
     static final int MALFORMED = 1;
 
     private final Codec<Q> requests;
-private final CheckedCodec<R> replies;
+    private final CheckedCodec<R> replies;
 
     protected TypedStateMachine(Codec.Pair<Q, R> codec) {
         this.requests = codec.requests();
-this.replies = new CheckedCodec<>(codec.replies(), "replies");
+        this.replies = new CheckedCodec<>(codec.replies(), "replies");
     }
 
     /** Executes one command. After an exception its changes are undone and the caller gets {@code FAILED}. */
@@ -52,8 +52,10 @@ this.replies = new CheckedCodec<>(codec.replies(), "replies");
         } catch (RuntimeException e) {
             // A null request is not refused earlier: a machine may answer it, and logged commands keep their results.
             if (request == null) {
-                throw new IllegalStateException("the codec of requests (" + requests.getClass().getName()
-                        + ") returned null from decode; throw MalformedException for unreadable bytes", e);
+                throw new IllegalStateException(
+                        "the codec of requests (" + requests.getClass().getName()
+                                + ") returned null from decode; throw MalformedException for unreadable bytes",
+                        e);
             }
             throw e;
         }

@@ -18,262 +18,264 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-    /**
-     * The state machine under test, between the replica and the invariants. A command has an id in front, which is
-     * removed here. A reply gets its position in the committed order in front, and an answer the index that the query
-     * saw: so clients can compare what they receive with what was executed.
-     */
-    final class ObservedMachine implements StateMachine {
-        private static final int ID_LENGTH = 8;
-        private static final Bytes MACHINE = Bytes.utf8("m");
-        private static final Bytes COUNTERS = Bytes.utf8("c");
-        private static final Bytes SERVICES = Bytes.utf8("s");
-        /** Of a command that no correct client has sent. */
-        private static final long HOSTILE = -1;
+/**
+ * The state machine under test, between the replica and the invariants. A command has an id in front, which is
+ * removed here. A reply gets its position in the committed order in front, and an answer the index that the query
+ * saw: so clients can compare what they receive with what was executed.
+ */
+final class ObservedMachine implements StateMachine {
+    private static final int ID_LENGTH = 8;
+    private static final Bytes MACHINE = Bytes.utf8("m");
+    private static final Bytes COUNTERS = Bytes.utf8("c");
+    private static final Bytes SERVICES = Bytes.utf8("s");
+    /** Of a command that no correct client has sent. */
+    private static final long HOSTILE = -1;
 
-        private final Supplier<StateMachine> source;
-        private final ReplicaMonitor monitor;
-        private final Invariants invariants;
-        private final int node;
-        private long index;
-        private int offset;
-private long timerNanos;
-private int timers;
-        private StateMachine machine;
-        private final @Nullable Services services;
-        private final boolean newBuild;
-        private @Nullable KeyedState counters;
+    private final Supplier<StateMachine> source;
+    private final ReplicaMonitor monitor;
+    private final Invariants invariants;
+    private final int node;
+    private long index;
+    private int offset;
+    private long timerNanos;
+    private int timers;
+    private StateMachine machine;
+    private final @Nullable Services services;
+    private final boolean newBuild;
+    private @Nullable KeyedState counters;
 
-        /** {@code newBuild}: it has other services or, without services, counts its calls in the state. */
-        ObservedMachine(
-                Supplier<StateMachine> source, @Nullable Services services, boolean newBuild, ReplicaMonitor monitor) {
-            this.services = services;
-            this.source = source;
-            this.newBuild = newBuild;
-            this.machine = source.get();
-            this.monitor = monitor;
-            this.invariants = monitor.invariants();
-            this.node = monitor.node();
-        }
+    /** {@code newBuild}: it has other services or, without services, counts its calls in the state. */
+    ObservedMachine(
+            Supplier<StateMachine> source, @Nullable Services services, boolean newBuild, ReplicaMonitor monitor) {
+        this.services = services;
+        this.source = source;
+        this.newBuild = newBuild;
+        this.machine = source.get();
+        this.monitor = monitor;
+        this.invariants = monitor.invariants();
+        this.node = monitor.node();
+    }
 
-        @Override
-        public void open(KeyedState state) {
-            monitor.opened();
-machine = invariants.machine.watch(node, source.get());
-timerNanos = -1;
-            machine.open(state.scoped(MACHINE));
-            counters = state.scoped(COUNTERS);
-            if (services != null) {
-                services.open(state.scoped(SERVICES));
-            }
-        }
-
-        @Override
-        public String version() {
-            if (services != null) {
-                return machine.version() + ", " + services.version();
-            }
-            return newBuild ? machine.version() + " that counts" : machine.version();
-        }
-
-        /** Two replicas that execute one call under different versions have different states from then on. */
-        private void count(String call) {
-            KeyedState state = counters;
-            if (newBuild && services == null && state != null) {
-                Bytes key = Bytes.utf8(call);
-                Bytes before = state.get(key);
-                long calls = before == null ? 0 : RegisterMachine.unsigned(before);
-                state.put(key, new ByteWriter(8).u64(calls + 1).toBytes());
-            }
-        }
-
-        @Override
-        public Bytes apply(Command command) {
-            if (command.index() != index) {
-                index = command.index();
-                offset = 0;
-            }
-            CommandPosition position = new CommandPosition(index, offset++);
-            long id = id(command.bytes());
-            Bytes inner = withoutId(command.bytes());
-            invariants.execution.clusterTime(node, command.clusterNanos());
-            invariants.execution.sessionCommand(node, command.session(), command.number(), index);
-            invariants.clients.executes(command.session(), command.clusterNanos());
-            if (services != null && forService(command.bytes())) {
-                Bytes reply = services.apply(new InnerCommand(command, command.bytes()));
-                invariants.execution.result(node, position, command.bytes(), command.clusterNanos(), reply);
-                return reply;
-            }
-            if (!monitor.hostile(command.clientKey())) {
-                invariants.clients.ran(id, position);
-            }
-            count("apply");
-            Bytes reply = machine.apply(new InnerCommand(command, inner));
-            invariants.execution.result(node, position, inner, command.clusterNanos(), reply);
-            invariants.clients.batchTime(index, command.clusterNanos());
-monitor.executed(position, id, inner, reply);
-            return new ByteWriter(12 + reply.length())
-                    .u64(index)
-                    .u32(position.offset())
-                    .raw(reply)
-                    .toBytes();
-        }
-
-        /** Such a command begins with the length of a name. An id begins with a zero. */
-        private static boolean forService(Bytes command) {
-            return !command.isEmpty() && command.get(0) != 0;
-        }
-
-        private static long id(Bytes command) {
-            try {
-                return new ByteReader(command).u64();
-            } catch (MalformedException e) {
-                return HOSTILE;
-            }
-        }
-
-        private static Bytes withoutId(Bytes command) {
-            return command.length() < ID_LENGTH ? Bytes.EMPTY : command.slice(ID_LENGTH, command.length() - ID_LENGTH);
-        }
-
-        @Override
-        public boolean onlyAdds(Bytes command) {
-            return machine.onlyAdds(withoutId(command));
-        }
-
-        @Override
-public boolean keyedOnly(Bytes command) {
-return forMachine(command) && machine.keyedOnly(withoutId(command));
-}
-
-/** A query has no id in front. */
-@Override
-public boolean isFast(Bytes request) {
-return invariants.clients.isQuery(request) ? machine.isFast(request) : forMachine(request) && machine.isFast(withoutId(request));
-}
-
-private boolean forMachine(Bytes command) {
-return services == null || !forService(command);
-}
-
-@Override
-public SortedMap<String, Long> metrics() {
-return machine.metrics();
-}
-
-@Override
-public Bytes query(Query query) {
-invariants.clients.batchTime(query.index(), query.clusterNanos());
-            Bytes answer = machine.query(query);
-            return new ByteWriter(8 + answer.length())
-                    .u64(query.index())
-                    .raw(answer)
-                    .toBytes();
-        }
-
-        @Override
-        public void expire(Expiry due) {
-            invariants.execution.clusterTime(node, due.clusterNanos());
-            invariants.execution.expires(node, due.clusterNanos(), nextDeadline());
-            count("expire");
-if (services != null && services.nextDeadline() < machine.nextDeadline()) {
-services.expire(new InnerExpiry(due));
-return;
-}
-machine.expire(new InnerExpiry(due));
-timers = due.clusterNanos() == timerNanos ? timers + 1 : 1;
-timerNanos = due.clusterNanos();
-invariants.clients.expired(timerNanos, timers);
-        }
-
-        @Override
-        public long nextDeadline() {
-            return Math.min(machine.nextDeadline(), services == null ? Long.MAX_VALUE : services.nextDeadline());
-        }
-
-        @Override
-        public void sessionEnded(Bytes session, Expiry at) {
-            invariants.execution.clusterTime(node, at.clusterNanos());
-            invariants.clients.ended(node, session);
-            count("sessionEnded");
-            machine.sessionEnded(session, new InnerExpiry(at));
-            if (services != null) {
-                services.sessionEnded(session, new InnerExpiry(at));
-            }
-        }
-
-        @Override
-        public @Nullable Frozen freeze() {
-            return machine.freeze();
-        }
-
-        @Override
-        public void restore(InputStream from) throws IOException {
-            machine.restore(from);
-        }
-
-        private class InnerExpiry implements Expiry {
-            private final Expiry outer;
-
-            InnerExpiry(Expiry outer) {
-                this.outer = outer;
-            }
-
-            @Override
-            public long clusterNanos() {
-                return outer.clusterNanos();
-            }
-
-            @Override
-public int revision() {
-return outer.revision();
-}
-
-@Override
-            public void emit(Bytes session, Bytes event) {
-                invariants.clients.emitted(node, session, event, clusterNanos());
-                outer.emit(session, event);
-            }
-        }
-
-        private final class InnerCommand extends InnerExpiry implements Command {
-            private final Command outer;
-            private final Bytes bytes;
-
-            InnerCommand(Command outer, Bytes bytes) {
-                super(outer);
-                this.outer = outer;
-                this.bytes = bytes;
-            }
-
-            @Override
-            public Bytes bytes() {
-                return bytes;
-            }
-
-            @Override
-            public Bytes session() {
-                return outer.session();
-            }
-
-            @Override
-            public long number() {
-                return outer.number();
-            }
-
-            @Override
-            public Bytes clientKey() {
-                return outer.clientKey();
-            }
-
-            @Override
-            public boolean maySpeakFor(Bytes other) {
-                return outer.maySpeakFor(other);
-            }
-
-            @Override
-            public long index() {
-                return outer.index();
-            }
+    @Override
+    public void open(KeyedState state) {
+        monitor.opened();
+        machine = invariants.machine.watch(node, source.get());
+        timerNanos = -1;
+        machine.open(state.scoped(MACHINE));
+        counters = state.scoped(COUNTERS);
+        if (services != null) {
+            services.open(state.scoped(SERVICES));
         }
     }
+
+    @Override
+    public String version() {
+        if (services != null) {
+            return machine.version() + ", " + services.version();
+        }
+        return newBuild ? machine.version() + " that counts" : machine.version();
+    }
+
+    /** Two replicas that execute one call under different versions have different states from then on. */
+    private void count(String call) {
+        KeyedState state = counters;
+        if (newBuild && services == null && state != null) {
+            Bytes key = Bytes.utf8(call);
+            Bytes before = state.get(key);
+            long calls = before == null ? 0 : RegisterMachine.unsigned(before);
+            state.put(key, new ByteWriter(8).u64(calls + 1).toBytes());
+        }
+    }
+
+    @Override
+    public Bytes apply(Command command) {
+        if (command.index() != index) {
+            index = command.index();
+            offset = 0;
+        }
+        CommandPosition position = new CommandPosition(index, offset++);
+        long id = id(command.bytes());
+        Bytes inner = withoutId(command.bytes());
+        invariants.execution.clusterTime(node, command.clusterNanos());
+        invariants.execution.sessionCommand(node, command.session(), command.number(), index);
+        invariants.clients.executes(command.session(), command.clusterNanos());
+        if (services != null && forService(command.bytes())) {
+            Bytes reply = services.apply(new InnerCommand(command, command.bytes()));
+            invariants.execution.result(node, position, command.bytes(), command.clusterNanos(), reply);
+            return reply;
+        }
+        if (!monitor.hostile(command.clientKey())) {
+            invariants.clients.ran(id, position);
+        }
+        count("apply");
+        Bytes reply = machine.apply(new InnerCommand(command, inner));
+        invariants.execution.result(node, position, inner, command.clusterNanos(), reply);
+        invariants.clients.batchTime(index, command.clusterNanos());
+        monitor.executed(position, id, inner, reply);
+        return new ByteWriter(12 + reply.length())
+                .u64(index)
+                .u32(position.offset())
+                .raw(reply)
+                .toBytes();
+    }
+
+    /** Such a command begins with the length of a name. An id begins with a zero. */
+    private static boolean forService(Bytes command) {
+        return !command.isEmpty() && command.get(0) != 0;
+    }
+
+    private static long id(Bytes command) {
+        try {
+            return new ByteReader(command).u64();
+        } catch (MalformedException e) {
+            return HOSTILE;
+        }
+    }
+
+    private static Bytes withoutId(Bytes command) {
+        return command.length() < ID_LENGTH ? Bytes.EMPTY : command.slice(ID_LENGTH, command.length() - ID_LENGTH);
+    }
+
+    @Override
+    public boolean onlyAdds(Bytes command) {
+        return machine.onlyAdds(withoutId(command));
+    }
+
+    @Override
+    public boolean keyedOnly(Bytes command) {
+        return forMachine(command) && machine.keyedOnly(withoutId(command));
+    }
+
+    /** A query has no id in front. */
+    @Override
+    public boolean isFast(Bytes request) {
+        return invariants.clients.isQuery(request)
+                ? machine.isFast(request)
+                : forMachine(request) && machine.isFast(withoutId(request));
+    }
+
+    private boolean forMachine(Bytes command) {
+        return services == null || !forService(command);
+    }
+
+    @Override
+    public SortedMap<String, Long> metrics() {
+        return machine.metrics();
+    }
+
+    @Override
+    public Bytes query(Query query) {
+        invariants.clients.batchTime(query.index(), query.clusterNanos());
+        Bytes answer = machine.query(query);
+        return new ByteWriter(8 + answer.length())
+                .u64(query.index())
+                .raw(answer)
+                .toBytes();
+    }
+
+    @Override
+    public void expire(Expiry due) {
+        invariants.execution.clusterTime(node, due.clusterNanos());
+        invariants.execution.expires(node, due.clusterNanos(), nextDeadline());
+        count("expire");
+        if (services != null && services.nextDeadline() < machine.nextDeadline()) {
+            services.expire(new InnerExpiry(due));
+            return;
+        }
+        machine.expire(new InnerExpiry(due));
+        timers = due.clusterNanos() == timerNanos ? timers + 1 : 1;
+        timerNanos = due.clusterNanos();
+        invariants.clients.expired(timerNanos, timers);
+    }
+
+    @Override
+    public long nextDeadline() {
+        return Math.min(machine.nextDeadline(), services == null ? Long.MAX_VALUE : services.nextDeadline());
+    }
+
+    @Override
+    public void sessionEnded(Bytes session, Expiry at) {
+        invariants.execution.clusterTime(node, at.clusterNanos());
+        invariants.clients.ended(node, session);
+        count("sessionEnded");
+        machine.sessionEnded(session, new InnerExpiry(at));
+        if (services != null) {
+            services.sessionEnded(session, new InnerExpiry(at));
+        }
+    }
+
+    @Override
+    public @Nullable Frozen freeze() {
+        return machine.freeze();
+    }
+
+    @Override
+    public void restore(InputStream from) throws IOException {
+        machine.restore(from);
+    }
+
+    private class InnerExpiry implements Expiry {
+        private final Expiry outer;
+
+        InnerExpiry(Expiry outer) {
+            this.outer = outer;
+        }
+
+        @Override
+        public long clusterNanos() {
+            return outer.clusterNanos();
+        }
+
+        @Override
+        public int revision() {
+            return outer.revision();
+        }
+
+        @Override
+        public void emit(Bytes session, Bytes event) {
+            invariants.clients.emitted(node, session, event, clusterNanos());
+            outer.emit(session, event);
+        }
+    }
+
+    private final class InnerCommand extends InnerExpiry implements Command {
+        private final Command outer;
+        private final Bytes bytes;
+
+        InnerCommand(Command outer, Bytes bytes) {
+            super(outer);
+            this.outer = outer;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public Bytes bytes() {
+            return bytes;
+        }
+
+        @Override
+        public Bytes session() {
+            return outer.session();
+        }
+
+        @Override
+        public long number() {
+            return outer.number();
+        }
+
+        @Override
+        public Bytes clientKey() {
+            return outer.clientKey();
+        }
+
+        @Override
+        public boolean maySpeakFor(Bytes other) {
+            return outer.maySpeakFor(other);
+        }
+
+        @Override
+        public long index() {
+            return outer.index();
+        }
+    }
+}

@@ -1,15 +1,8 @@
 package io.concordat.simulation;
 
-import io.concordat.api.Command;
-import io.concordat.api.Expiry;
-import io.concordat.api.KeyedState;
-import io.concordat.api.Query;
-import io.concordat.api.StateMachine;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
-import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
@@ -30,21 +23,17 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.services.Services;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.time.VirtualTime;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -435,5 +424,4 @@ final class ReplicaMonitor implements DiskImage.Listener {
             trace.line(time.now(), process, what, detail);
         }
     }
-
 }

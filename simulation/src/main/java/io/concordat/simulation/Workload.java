@@ -1,12 +1,9 @@
 package io.concordat.simulation;
 
-import io.concordat.engine.internal.diagnosis.Printable;
-import io.concordat.api.Changes.Change;
 import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
-import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.diagnosis.Printable;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.RegisterMachine.RegisterModel;
 import java.util.function.Function;
@@ -132,5 +129,4 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
                 random -> codec.requests().encode(query.apply(random)),
                 () -> new TypedModel<>(codec, check.get()));
     }
-
 }

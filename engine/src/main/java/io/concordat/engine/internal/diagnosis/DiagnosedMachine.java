@@ -29,9 +29,11 @@ public final class DiagnosedMachine implements StateMachine {
     private long clusterNanos = -1;
     /** Calls of expire at {@link #clusterNanos}. Batches may share a time, so on a restored state this is unknown. */
     private int timers;
+
     private boolean timersKnown;
 
-    public DiagnosedMachine(StateMachine machine, int member, WriteComparison comparison, Consumer<FailedCall> failures) {
+    public DiagnosedMachine(
+            StateMachine machine, int member, WriteComparison comparison, Consumer<FailedCall> failures) {
         this.machine = Objects.requireNonNull(machine, "the supplier of the state machine returned null");
         this.member = member;
         this.comparison = comparison;
@@ -50,7 +52,8 @@ public final class DiagnosedMachine implements StateMachine {
     public Bytes apply(Command command) {
         advance(command);
         lastCommand = command.bytes();
-        Call call = new Call("the command at index", command.index(), command.session().compact(), command.number());
+        Call call = new Call(
+                "the command at index", command.index(), command.session().compact(), command.number());
         return compared("apply", call, () -> machine.apply(command));
     }
 
@@ -149,7 +152,8 @@ public final class DiagnosedMachine implements StateMachine {
 
     @Override
     public @Nullable Frozen freeze() {
-        return reported("freeze", null, () -> Optional.ofNullable(machine.freeze())).orElse(null);
+        return reported("freeze", null, () -> Optional.ofNullable(machine.freeze()))
+                .orElse(null);
     }
 
     @Override

@@ -23,7 +23,8 @@ public record FailedCall(int member, String method, @Nullable Bytes request, Thr
             text.append(i == 0 ? ": " : "; caused by ").append(cause);
             Arrays.stream(cause.getStackTrace())
                     .takeWhile(frame -> !frame.getClassName().equals(DiagnosedMachine.class.getName()))
-                    .filter(frame -> !frame.getClassName().matches("(java|jdk|com\\.fasterxml|io\\.concordat\\.(api|bytes|engine|records))\\..*"))
+                    .filter(frame -> !frame.getClassName()
+                            .matches("(java|jdk|com\\.fasterxml|io\\.concordat\\.(api|bytes|engine|records))\\..*"))
                     .findFirst()
                     .ifPresent(frame -> text.append(" at ").append(frame));
         }

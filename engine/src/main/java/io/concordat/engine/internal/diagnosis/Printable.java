@@ -38,8 +38,12 @@ public final class Printable {
         boolean utf8 = Bytes.utf8(shown.toUtf8()).equals(shown);
         String chars = utf8 ? shown.toUtf8() : new String(shown.toArray(), StandardCharsets.ISO_8859_1);
         StringBuilder text = new StringBuilder(start > 0 ? "...'" : "'");
-        chars.chars().forEach(c -> text.append(Character.isISOControl(c) || (!utf8 && c > '~')
-                ? String.format(Locale.ROOT, "\\x%02x", c) : String.valueOf((char) c)));
-        return text.append(start + shown.length() < bytes.length() ? "'..." : "'").toString();
+        chars.chars()
+                .forEach(c -> text.append(
+                        Character.isISOControl(c) || (!utf8 && c > '~')
+                                ? String.format(Locale.ROOT, "\\x%02x", c)
+                                : String.valueOf((char) c)));
+        return text.append(start + shown.length() < bytes.length() ? "'..." : "'")
+                .toString();
     }
 }

@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.diagnosis;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.concordat.bytes.Bytes;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteComparison {
     /** A member that lags by more than this is not compared until it has caught up. */
     private static final long KEPT_BYTES = 16 << 20;
+
     private static final int OVERHEAD_BYTES = 200;
 
     /** A key before and after one call; null where it is absent. */
@@ -32,7 +33,10 @@ public final class WriteComparison {
         long bytes() {
             long bytes = OVERHEAD_BYTES;
             for (Map.Entry<Bytes, Write> each : writes.entrySet()) {
-                bytes += OVERHEAD_BYTES + each.getKey().length() + length(each.getValue().before()) + length(each.getValue().after());
+                bytes += OVERHEAD_BYTES
+                        + each.getKey().length()
+                        + length(each.getValue().before())
+                        + length(each.getValue().after());
             }
             return bytes;
         }
@@ -41,15 +45,18 @@ public final class WriteComparison {
             return value == null ? 0 : value.length();
         }
 
-        @Nullable Bytes after(Bytes key, Seen other) {
+        @Nullable
+        Bytes after(Bytes key, Seen other) {
             Write own = writes.get(key);
-            return own != null ? own.after() : Objects.requireNonNull(other.writes.get(key)).before();
+            return own != null
+                    ? own.after()
+                    : Objects.requireNonNull(other.writes.get(key)).before();
         }
     }
 
     private final Function<Bytes, String> commandText;
     private final Map<Call, Seen> first = new LinkedHashMap<>();
-private final Set<Integer> opened = new HashSet<>();
+    private final Set<Integer> opened = new HashSet<>();
     private long keptBytes;
     private boolean stopped;
     private @Nullable String difference;
@@ -85,7 +92,10 @@ private final Set<Integer> opened = new HashSet<>();
                 keptBytes -= oldest.next().bytes();
             }
         } else if (!earlier.writes().equals(writes)) {
-            compare(earlier, now, call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)));
+            compare(
+                    earlier,
+                    now,
+                    call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)));
         }
     }
 
@@ -98,7 +108,8 @@ private final Set<Integer> opened = new HashSet<>();
             if (!Objects.equals(one, other)) {
                 difference = "The states first differ after " + call + ": " + Printable.key(key) + " is "
                         + Printable.value(one, other) + " on member " + earlier.member() + ", but "
-                        + Printable.value(other, one) + (earlier.member() == now.member() ? " after its restart" : " on member " + now.member())
+                        + Printable.value(other, one)
+                        + (earlier.member() == now.member() ? " after its restart" : " on member " + now.member())
                         + ". Does the state machine use a clock, random numbers, the order of a hash table, or a field"
                         + " that is not in KeyedState?";
                 stop();

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.invariants;
 
-import io.concordat.api.Query;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
@@ -28,13 +27,13 @@ public final class ClientInvariants {
     private final Checks checks;
     private final Workload.Model model;
     private long modelled = -1;
-private long timerNanos = -1;
-private int timers;
+    private long timerNanos = -1;
+    private int timers;
     private long answered;
     // Only looked up: the order of a hash table cannot influence a run.
     private final Map<Long, Long> positions = new HashMap<>();
-private final Map<Long, Long> batchTimes = new HashMap<>();
-private final Set<Bytes> queries = new HashSet<>();
+    private final Map<Long, Long> batchTimes = new HashMap<>();
+    private final Set<Bytes> queries = new HashSet<>();
     private final Set<Long> refused = new HashSet<>();
     private final TreeMap<Bytes, List<Emitted>> emitted = new TreeMap<>();
     private final TreeMap<Integer, TreeMap<Bytes, Integer>> emittedBy = new TreeMap<>();
@@ -103,7 +102,8 @@ private final Set<Bytes> queries = new HashSet<>();
                 "read-equals-replay",
                 () -> "query " + model.describeRequest(query) + " at " + index,
                 answer,
-                () -> model.answerAt(CommandPosition.afterBatch(index), query, answer, queryTimes.getOrDefault(index, 0L)));
+                () -> model.answerAt(
+                        CommandPosition.afterBatch(index), query, answer, batchTimes.getOrDefault(index, 0L)));
     }
 
     /** The model belongs to the user: what it throws is a violation too. */

@@ -14,7 +14,7 @@ public final class Invariants {
     public final ExecutionInvariants execution;
     public final ClientInvariants clients;
     public final LockHolders locks;
-public final MachineInvariants machine;
+    public final MachineInvariants machine;
 
     /** {@code clientKeys}: the enrolled clients, whose signatures {@code verifier} checks. */
     public Invariants(int nodes, LongSupplier now, PromiseRules promises, Workload.Model model, ClientKeys clientKeys) {
@@ -22,7 +22,7 @@ public final MachineInvariants machine;
         replication = new ReplicationInvariants(checks, nodes, promises);
         execution = new ExecutionInvariants(checks, now, clientKeys, model);
         clients = new ClientInvariants(checks, model);
-machine = new MachineInvariants(checks, model);
+        machine = new MachineInvariants(checks, model);
         locks = new LockHolders(checks);
     }
 

@@ -53,7 +53,12 @@ public final class MachineInvariants {
             Violation first = all.get(0);
             String causes = (difference == null ? "" : difference + " ")
                     + (failedQuery == null ? "" : failedQuery.describe(model::describeRequest) + ". ");
-            all.set(0, new Violation(first.invariant(), (causes.isEmpty() ? "" : causes + "Then: ") + first.message(), first.atNanos()));
+            all.set(
+                    0,
+                    new Violation(
+                            first.invariant(),
+                            (causes.isEmpty() ? "" : causes + "Then: ") + first.message(),
+                            first.atNanos()));
         }
         return List.copyOf(all);
     }

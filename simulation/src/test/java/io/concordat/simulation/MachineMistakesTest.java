@@ -1,0 +1,168 @@
+package io.concordat.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.Expiry;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.api.StateMap;
+import io.concordat.api.TypedStateMachine;
+import io.concordat.raft.RaftFactory;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** What a user reads when the mistake is in the state machine. */
+class MachineMistakesTest {
+    private static final Codec.Pair<String, String> CODEC = new Codec.Pair<>(Codec.UTF8, Codec.UTF8);
+
+    /** Holds a seat for 100 ms. A reply has the time and whether the seat was held. */
+    @SuppressWarnings("NullAway.Init")
+    private static final class Seat extends TypedStateMachine<String, String> {
+        private final BiConsumer<String, StateMap<String>> mistake;
+        private StateMap<String> notes;
+
+        Seat(BiConsumer<String, StateMap<String>> mistake) {
+            super(CODEC);
+            this.mistake = mistake;
+        }
+
+        @Override
+        public void open(KeyedState state) {
+            notes = new StateMap<>(state, "notes", Codec.UTF8);
+            mistake.accept("open", notes);
+        }
+
+        @Override
+        protected String execute(String command, Command context) {
+            mistake.accept("apply", notes);
+            boolean held = notes.get("until") != null;
+            if (!held) {
+                notes.put("until", Long.toString(context.clusterNanos() + 100_000_000));
+            }
+            return context.clusterNanos() + " " + held;
+        }
+
+        @Override
+        protected String answer(String query, Query context) {
+            mistake.accept("query", notes);
+            return Long.toString(context.clusterNanos());
+        }
+
+        @Override
+        public long nextDeadline() {
+            String until = notes.get("until");
+            if (until == null) {
+                return Long.MAX_VALUE;
+            }
+            mistake.accept("nextDeadline", notes);
+            return Long.parseLong(until);
+        }
+
+        @Override
+        public void expire(Expiry due) {
+            mistake.accept("expire", notes);
+            notes.remove("until");
+        }
+    }
+
+    private static Simulation simulation(Supplier<StateMachine> machine, Workload.Check<String, String> check) {
+        return Simulation.of(new RaftFactory())
+                .faults("none")
+                .clients(1)
+                .time(Duration.ofSeconds(2))
+                .workload(Workload.typed(machine, CODEC, random -> "hold A1", random -> "who has A1", () -> check));
+    }
+
+    private static String report(String method, Consumer<StateMap<String>> mistake) {
+        Supplier<StateMachine> machine = () -> new Seat((called, notes) -> {
+            if (called.equals(method)) {
+                mistake.accept(notes);
+            }
+        });
+        return simulation(machine, (command, reply) -> {})
+                .run(1)
+                .violations()
+                .get(0)
+                .message();
+    }
+
+    @Test
+    void anExceptionIsNamedWithItsRequestAndItsPlace() {
+        Map.of(
+                        "open",
+                        "member",
+                        "apply",
+                        "hold A1",
+                        "query",
+                        "who has A1",
+                        "expire",
+                        "member",
+                        "nextDeadline",
+                        "hold A1")
+                .forEach((method, request) -> assertThat(report(method, notes -> {
+                            throw new IllegalStateException("no such seat");
+                        }))
+                        .startsWith(method + "()")
+                        .contains(request, "IllegalStateException: no such seat", "MachineMistakesTest.java"));
+    }
+
+    @Test
+    void theFirstDifferingKeyIsNamedWithItsValues() {
+        Map.of("open", "open()", "apply", "hold A1", "expire", "expire()").forEach((method, call) -> {
+            AtomicLong clock = new AtomicLong();
+            assertThat(report(method, notes -> notes.put("sold-at", "t" + clock.incrementAndGet())))
+                    .contains(call)
+                    .containsPattern("key 'sold-at' of map 'notes' is 't1' on member \\d, but 't\\d+' on member \\d");
+        });
+    }
+
+    private static final class SeatCheck implements Workload.Check<String, String> {
+        private long heldUntil;
+        private int expiries;
+        private int answers;
+
+        @Override
+        public void reply(String command, String reply) {
+            throw new AssertionError("replyAt takes its place");
+        }
+
+        @Override
+        public void replyAt(String command, String reply, long clusterNanos) {
+            assertThat(reply).isEqualTo(clusterNanos + " " + (heldUntil != 0));
+            heldUntil = heldUntil == 0 ? clusterNanos + 100_000_000 : heldUntil;
+        }
+
+        @Override
+        public void answerAt(String query, String answer, long clusterNanos) {
+            assertThat(answer).isEqualTo(Long.toString(clusterNanos));
+            answers++;
+        }
+
+        @Override
+        public void timerRan(long clusterNanos) {
+            assertThat(heldUntil).isBetween(1L, clusterNanos);
+            heldUntil = 0;
+            expiries++;
+        }
+    }
+
+    @Test
+    void aCheckSeesTheTimeAndEachExpiryOnceAlthoughReplicasRestart() {
+        SeatCheck check = new SeatCheck();
+        SimulationResult result = simulation(() -> new Seat((method, notes) -> {}), check)
+                .faults("crash")
+                .time(Duration.ofSeconds(8))
+                .run(1);
+        assertThat(result.violations()).isEmpty();
+        assertThat(check.expiries).isGreaterThan(5);
+        assertThat(check.answers).isPositive();
+    }
+}
