@@ -112,12 +112,13 @@ final class LocalMember extends HostedNode {
 
     private static List<HostedGroup> hosted(LocalCluster cluster, Options options) {
         List<HostedGroup> hosted = new ArrayList<>();
+        ChangeFeed feeds = StateMachines.changes(options.settings());
         for (String name : cluster.groups()) {
             Supplier<StateMachine> machines = options.machines().get(name);
             if (machines == null) {
                 throw new IllegalStateException("no state machine for the group " + name);
             }
-            hosted.add(new HostedGroup(hosted.size(), name, machines, StateMachines.changes(options.settings())));
+            hosted.add(new HostedGroup(hosted.size(), name, machines, feeds.sibling()));
         }
         return hosted;
     }

@@ -5,6 +5,7 @@ import io.concordat.config.Settings;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -14,6 +15,7 @@ import io.concordat.services.ServiceCatalog;
 import io.concordat.services.Services;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ServiceConfigurationError;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,7 +41,7 @@ final class StateMachines {
                                     + " and takes no other state machine",
                             "a group of its own: `concordat init DIR --group NAME`");
                 }
-                services(group.services(), cluster.settings()); // refuses unknown names before a log is opened
+                checkServices(group.services(), cluster.settings());
                 machine = () -> services(group.services(), cluster.settings());
             } else if (machine == null) {
                 throw differs(
@@ -60,6 +62,18 @@ final class StateMachines {
             }
         }
         return hosted;
+    }
+
+    /** Refuses unknown names and broken providers before a log is opened. */
+    private static void checkServices(List<String> names, Settings agreed) {
+        try {
+            services(names, agreed);
+        } catch (ServiceConfigurationError | LinkageError e) {
+            String cause = e.getCause() == null ? "" : ": " + Thrown.describe(e.getCause());
+            throw ConfigRefused.usage(
+                    "a service cannot be loaded: " + Thrown.describe(e) + cause,
+                    "a class path with each provider and the libraries that it needs");
+        }
     }
 
     /** {@code settings}: those of one node, whose groups get siblings of this feed. */

@@ -11,9 +11,11 @@ import io.concordat.services.limiter.state.Limiters;
 import io.concordat.services.lock.LockMessages.LockLimits;
 import io.concordat.services.lock.state.Locks;
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,12 +23,13 @@ import java.util.stream.Stream;
 public final class ServiceCatalog {
     private final TreeMap<String, ServiceProvider> providers = new TreeMap<>();
 
-    /** Throws {@link IllegalArgumentException} when two providers have the same name. */
+    /** Throws {@link IllegalArgumentException} when two providers have the same name, or one has none. */
     public ServiceCatalog(Iterable<ServiceProvider> found) {
         for (ServiceProvider provider : found) {
-            ServiceProvider other = providers.putIfAbsent(provider.name(), provider);
+            String name = ask(provider, "name", provider::name);
+            ServiceProvider other = providers.putIfAbsent(name, provider);
             if (other != null) {
-                throw new IllegalArgumentException("service " + provider.name() + " is on the class path twice: from "
+                throw new IllegalArgumentException("service " + name + " is on the class path twice: from "
                         + location(other) + " and " + location(provider));
             }
         }
@@ -35,6 +38,14 @@ public final class ServiceCatalog {
     public static ServiceCatalog onClassPath() {
         return new ServiceCatalog(
                 Providers.find(ServiceCatalog.class, from -> ServiceLoader.load(ServiceProvider.class, from)));
+    }
+
+    private static <T> T ask(ServiceProvider provider, String method, Supplier<T> call) {
+        try {
+            return Objects.requireNonNull(call.get(), "it returned null");
+        } catch (Exception | AssertionError e) {
+            throw new IllegalArgumentException(method + "() of " + location(provider) + " failed: " + e, e);
+        }
     }
 
     private static String location(ServiceProvider provider) {
@@ -49,7 +60,7 @@ public final class ServiceCatalog {
 
     /**
      * A new state machine with these services. Throws {@link IllegalArgumentException} for an unknown name or a setting
-     * that a service cannot use.
+     * that a service cannot use, and when a provider fails.
      */
     public Services mount(List<String> names, Limits limits, Settings settings) {
         TreeMap<String, StateMachine> machines = new TreeMap<>();
@@ -59,7 +70,7 @@ public final class ServiceCatalog {
                 throw new IllegalArgumentException(
                         "no service \"" + name + "\" on the class path; there are " + providers.keySet());
             }
-            machines.put(name, provider.create(limits, settings));
+            machines.put(name, ask(provider, "create", () -> provider.create(limits, settings)));
         }
         return new Services(machines);
     }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -35,7 +36,8 @@ public final class Services implements StateMachine {
 
     /** Throws {@link IllegalArgumentException} for a name that is empty or longer than 255 bytes. */
     public Services(SortedMap<String, ? extends StateMachine> byName) {
-        byName.forEach((name, machine) -> mounted.put(prefix(name), machine));
+        byName.forEach((name, machine) ->
+                mounted.put(prefix(name), Objects.requireNonNull(machine, () -> "service " + name + " is null")));
         this.names = String.join(", ", byName.keySet());
     }
 
@@ -114,6 +116,7 @@ public final class Services implements StateMachine {
     }
 
     private static Bytes answered(Bytes reply) {
+        Objects.requireNonNull(reply, "a service must answer, not return null");
         return new ByteWriter(1 + reply.length()).u8(ANSWERED).raw(reply).toBytes();
     }
 
@@ -137,13 +140,20 @@ public final class Services implements StateMachine {
         return call(command, false, (machine, prefix, own) -> machine.keyedOnly(own));
     }
 
-    /** The metrics of all services. Each key begins with the name of the service and a full stop. */
+    /**
+     * The metrics of all services. Each key begins with the name of the service and a full stop. A service that throws
+     * or returns null has the figure {@code metrics-failed}, and does not hide those of the others.
+     */
     @Override
     public SortedMap<String, Long> metrics() {
         TreeMap<String, Long> metrics = new TreeMap<>();
         mounted.forEach((prefix, machine) -> {
             String name = name(prefix);
-            machine.metrics().forEach((metricName, value) -> metrics.put(name + "." + metricName, value));
+            try {
+                machine.metrics().forEach((metricName, value) -> metrics.put(name + "." + metricName, value));
+            } catch (Throwable e) {
+                metrics.put(name + ".metrics-failed", 1L);
+            }
         });
         return metrics;
     }
@@ -254,6 +264,11 @@ public final class Services implements StateMachine {
         @Override
         public void emit(Bytes session, Bytes event) {
             at.emit(session, Bytes.concat(prefix, event));
+        }
+
+        @Override
+        public void publishChange(Bytes command, Bytes reply) {
+            at.publishChange(Bytes.concat(prefix, command), answered(reply));
         }
     }
 
