@@ -22,6 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 final class AllSnapshots {
     private static final long POLL_NANOS = 50_000_000;
 
+    /** The state machine has rejected the query, or has thrown an exception. */
+    private static final List<String> EXECUTED = List.of(ErrorCode.FAILED.name(), ErrorCode.INTERNAL.name());
+
     private AllSnapshots() {}
 
     /** Returns the index of each node's snapshot. */
@@ -44,7 +47,7 @@ final class AllSnapshots {
     private static void awaitCaughtUp(ClusterClient client, int node, Duration timeout) {
         Outcome read = ClientOptions.awaitRead(client.query(Services.prefix("health"), node, timeout), timeout);
         String failure = "node " + node + " has not caught up with a leader, so no snapshot was written: ";
-        if (read instanceof Outcome.Refused refused && !refused.code().equals(ErrorCode.FAILED.name())) {
+        if (read instanceof Outcome.Refused refused && !EXECUTED.contains(refused.code())) {
             CommandFailed cause = CommandFailed.of(refused.code(), refused.message());
             throw cause.exit() == ErrorCode.WRONG_IDENTITY.exit()
                     ? cause

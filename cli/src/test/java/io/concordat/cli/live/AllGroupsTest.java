@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,14 +111,15 @@ class AllGroupsTest {
     }
 
     @Test
+    @Tag("nightly")
     void snapshotsOfAllPbftReplicasWaitForALaggingOne() throws Exception {
         start("pbft", 4);
         nodes.get(0).group("seats").submit(Bytes.utf8("x")).join().orThrow();
-        assertThat(run("snapshot save --all --group seats --timeout 1s")
+        assertThat(run("snapshot save --all --group seats --timeout 3s")
                         .exits(3)
                         .error()
                         .toString())
-                .contains("has not caught up");
+                .contains("node 4 has not caught up");
 
         fourthMayExecute.complete(null);
         assertThat(run("snapshot save --all --timeout 30s").exits(0).objects()).hasSize(8);
