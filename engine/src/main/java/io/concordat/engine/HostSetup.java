@@ -72,6 +72,11 @@ public record HostSetup(
             return Collections.emptySortedMap();
         }
 
+        /** The part of the node's heap that no limit claims. */
+        default long spareHeapBytes() {
+            return 0;
+        }
+
         /** Called once when storage or an invariant has failed; the node must stop. May be called on any thread. */
         void failed(String reason);
 

@@ -43,6 +43,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,7 @@ public final class ReplicaHost implements AutoCloseable {
     private final PeerIncarnations incarnations;
     private final SpaceWatch space;
     private final TreeMap<Integer, Replica> replicas = new TreeMap<>();
+    private final CompletableFuture<Void> stopBegun = new CompletableFuture<>();
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean leaving = new AtomicBoolean();
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -197,6 +199,24 @@ public final class ReplicaHost implements AutoCloseable {
         });
     }
 
+    /**
+     * Listens for nanoseconds: of each request from admission to execution, and of executing each batch. They run
+     * on the node's loops and must neither block nor throw.
+     */
+    public void onLatency(int group, LongConsumer requests, LongConsumer batches) {
+        replica(group).onLatency(requests, batches);
+    }
+
+    /** As {@link #onLatency}, for each synced write of the node. */
+    public void onSync(LongConsumer listener) {
+        writer.onSync(listener);
+    }
+
+    /** Runs {@code listener} on the thread that stops the host, or at once if that has happened. */
+    public void onStop(Runnable listener) {
+        CompletableFuture<Void> unused = stopBegun.thenRun(listener);
+    }
+
     private Replica replica(int group) {
         Replica replica = replicas.get(group);
         if (replica == null) {
@@ -245,6 +265,7 @@ public final class ReplicaHost implements AutoCloseable {
             return;
         }
         replicas.values().forEach(r -> r.conditions().raise(Condition.CLOSED, "the node was closed"));
+        stopBegun.complete(null);
         AtomicInteger leads = new AtomicInteger(replicas.size());
         replicas.values()
                 .forEach(r -> r.transferLeadership(() -> {

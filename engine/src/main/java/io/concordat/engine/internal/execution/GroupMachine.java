@@ -407,6 +407,16 @@ public final class GroupMachine {
         return facts.index();
     }
 
+    /** Memory that the keyed state is estimated to take. */
+    public long stateBytes() {
+        return state.bytes();
+    }
+
+    /** See {@link MerkleState#takeOverwrittenBytes}. */
+    public long takeOverwrittenBytes() {
+        return state.takeOverwrittenBytes();
+    }
+
     /** The newest configuration executed; null before the first batch. */
     public @Nullable Membership membership() {
         return membership;

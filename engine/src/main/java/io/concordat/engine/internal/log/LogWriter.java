@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +170,11 @@ public final class LogWriter {
     /** Microseconds, the median of the last 1,000 synced writes. */
     public long syncMicrosP50() {
         return times.median();
+    }
+
+    /** {@code listener} gets the nanoseconds of each synced write. */
+    public void onSync(LongConsumer listener) {
+        times.listen(listener);
     }
 
     private void wakeAfter(Runnable change) {
@@ -432,7 +438,14 @@ public final class LogWriter {
         private final long[] micros = new long[1_000];
         private long count;
 
+        private LongConsumer listeners = nanos -> {};
+
+        synchronized void listen(LongConsumer listener) {
+            listeners = listeners.andThen(listener);
+        }
+
         synchronized void add(long nanos) {
+            listeners.accept(nanos);
             micros[(int) (count++ % micros.length)] = nanos / 1_000;
         }
 

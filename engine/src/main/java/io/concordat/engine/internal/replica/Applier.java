@@ -32,6 +32,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,9 @@ final class Applier {
     /** How long executing batches has taken since the start. */
     final LongAdder applyNanos = new LongAdder();
 
+    /** Gets the nanoseconds that each batch took. */
+    volatile LongConsumer batchTimes = nanos -> {};
+
     final Pauses pauses;
     final StateHasher hasher;
     final BlockedCallWatch blocking;
@@ -76,6 +80,7 @@ final class Applier {
     private @Nullable GroupMachine machine;
     private volatile SortedMap<String, Long> metrics;
     private volatile long applied;
+    private volatile long stateBytes;
     private volatile boolean stopped;
 
     /** The replica; called on the applying loop, about snapshots also in the pool. */
@@ -160,10 +165,13 @@ final class Applier {
     void apply(List<LogEntry> entries) {
         Runnable all = guarded(() -> {
             long began = clock.monotonicNanos();
+            long ended = began;
             for (LogEntry entry : entries) {
+                long before = ended;
                 applyOne(entry);
+                ended = clock.monotonicNanos();
+                batchTimes.accept(ended - before);
             }
-            long ended = clock.monotonicNanos();
             applyNanos.add(ended - began);
             listener.applied(machine().appliedIndex(), machine().knownDeadline(), entries);
         });
@@ -315,6 +323,7 @@ final class Applier {
 
     private void passed(long index) {
         applied = index;
+        stateBytes = machine().stateBytes();
         while (!reads.isEmpty() && reads.firstKey() <= applied) {
             reads.pollFirstEntry().getValue().forEach(this::answer);
         }
@@ -410,6 +419,20 @@ final class Applier {
         snapshots.stop();
         hasher.views().stop();
         calls.cancel();
+    }
+
+    long stateBytes() {
+        return stateBytes;
+    }
+
+    /** Heap that only the frozen state of an unfinished snapshot holds, by estimate. */
+    long retainedBytes() {
+        return snapshots.writer.retainedBytes();
+    }
+
+    /** Writes the rest of the current snapshot without pauses. */
+    void hurrySnapshot() {
+        snapshots.writer.hurry();
     }
 
     /** The last index executed. */

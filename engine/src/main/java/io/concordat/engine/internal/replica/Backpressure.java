@@ -7,6 +7,7 @@ import io.concordat.runtime.Budget;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 
 /**
  * Bounds what a group holds for clients. A refused client gets a time for its retry: when half of the bytes that are
@@ -29,6 +30,9 @@ final class Backpressure {
     final LongAdder expired = new LongAdder();
     final LongAdder requests = new LongAdder();
     final LongAdder requestNanos = new LongAdder();
+    /** Gets the nanoseconds from admission to execution of each request. */
+    volatile LongConsumer requestTimes = nanos -> {};
+
     private long answered;
     private long windowBegan;
     private double bytesPerMilli;
@@ -101,6 +105,7 @@ final class Backpressure {
         answered += bytes;
         requests.increment();
         requestNanos.add(nanos);
+        requestTimes.accept(nanos);
     }
 
     void tick(long now) {

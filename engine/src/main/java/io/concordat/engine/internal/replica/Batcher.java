@@ -41,6 +41,7 @@ final class Batcher {
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private long lastProposal;
+    private boolean refusesWrites;
     private Effect.Intake intake = Effect.Intake.OPEN;
 
     Batcher(
@@ -69,7 +70,7 @@ final class Batcher {
         }
         if (!leads() && !context.everyMember()) {
             pending.refuse(List.of(entry), notLeader());
-        } else if (intake.proposals() == Effect.Proposals.NO_SPACE) {
+        } else if (lacksSpace() || (refusesWrites && isWrite(entry.bundle()))) {
             pending.refuse(List.of(entry), NO_SPACE);
         } else {
             add(entry);
@@ -138,7 +139,28 @@ final class Batcher {
         intake = change;
         if (intake.proposals() == Effect.Proposals.NO_SPACE) {
             pending.refuse(queue.drain(), NO_SPACE);
+            if (context.everyMember()) {
+                refusePending();
+            }
         }
+    }
+
+    /** Where every member takes bundles, reads pass through the log too. They continue while the protocol has room. */
+    void diskSpace(boolean full) {
+        refusesWrites = full && context.everyMember();
+        if (refusesWrites) {
+            refusePending();
+        }
+    }
+
+    private static boolean isWrite(Bundle bundle) {
+        return bundle.kind() == Bundle.Kind.COMMANDS || bundle.kind() == Bundle.Kind.OPEN;
+    }
+
+    /** Other members may still execute these bundles. */
+    private void refusePending() {
+        queue.drain();
+        pending.refuseAll(new ClientFrames.Refusal(ErrorCode.NO_SPACE, NO_SPACE.message(), 0, false));
     }
 
     boolean lacksSpace() {

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class DueSnapshots {
     private final SnapshotSchedule schedule;
-    private final SnapshotWriter writer;
+    final SnapshotWriter writer;
     private final Membership genesis;
     private final boolean used;
     private final int stride;
@@ -58,6 +58,7 @@ final class DueSnapshots {
 
     /** {@code machine} has just executed {@code entry}. */
     void executed(LogEntry entry, GroupMachine machine) {
+        writer.overwritten(machine.takeOverwrittenBytes());
         last = new LogTail(entry.term(), entry.index(), entry.hash());
         boolean due = schedule.executed(entry) || (outdated && entry.index() % stride == 0);
         boolean requested = entry.index() == requestedAt;

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,8 @@ public final class Replica extends ReplicaLoop {
     private final StateLossMonitor stateLoss;
     private final DurableProgress progress;
     private final Applier applier;
+    private final ApplyGate gate;
+    private final Backpressure backpressure;
     private final ReplicaSnapshots snapshots;
     private final PendingReads reads;
     private final Batcher batcher;
@@ -95,10 +98,11 @@ public final class Replica extends ReplicaLoop {
         this.status = protocol.status();
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
         this.stateLoss = new StateLossMonitor(context, protocol);
-        Backpressure backpressure = new Backpressure(context.limits());
+        this.backpressure = new Backpressure(context.limits());
         PendingBundles pending = new PendingBundles(context.groupId(), context.limits(), backpressure);
         this.reads = new PendingReads(context.groupId(), backpressure);
         this.applier = new Applier(context, applyLoop, group.restored(), pending.routes(), new FromApplier());
+        this.gate = new ApplyGate(context, applier);
         this.progress = new DurableProgress(
                 context.opened().tail().index(),
                 applier.applied(),
@@ -183,6 +187,12 @@ public final class Replica extends ReplicaLoop {
         return () -> roleListeners.remove(listener);
     }
 
+    /** The listeners get nanoseconds: of each request from admission to execution, and of executing each batch. */
+    public synchronized void onLatency(LongConsumer requests, LongConsumer batches) {
+        backpressure.requestTimes = backpressure.requestTimes.andThen(requests);
+        applier.batchTimes = applier.batchTimes.andThen(batches);
+    }
+
     public Conditions conditions() {
         return context.conditions();
     }
@@ -196,6 +206,7 @@ public final class Replica extends ReplicaLoop {
     public void diskSpace(boolean full) {
         post(() -> {
             diskFull = full;
+            batcher.diskSpace(full);
             step(new Event.DiskSpace(full));
         });
     }
@@ -303,6 +314,7 @@ public final class Replica extends ReplicaLoop {
                 applier.pauses.since(due);
                 step(new Event.Tick());
                 context.writer().flush();
+                gate.releaseIfRoom();
                 batcher.tick(now);
                 refreshStatus();
             });
@@ -426,7 +438,7 @@ public final class Replica extends ReplicaLoop {
         @Override
         public void on(Effect.Apply effect) {
             progress.applying(effect.entries());
-            applier.apply(effect.entries());
+            gate.apply(effect.entries());
         }
 
         @Override
@@ -485,6 +497,7 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void on(Effect.SwapState effect) {
+            gate.release();
             snapshots.swap(effect);
         }
 
@@ -500,6 +513,7 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void on(Effect.TakeSnapshot effect) {
+            gate.release();
             applier.takeSnapshot();
         }
 

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,9 @@ public final class SnapshotWriter {
     private volatile boolean busy;
     private volatile boolean stopped;
     private volatile boolean replaced;
+    private volatile boolean hurried;
+    private volatile long frozenBytes;
+    private final AtomicLong overwritten = new AtomicLong();
 
     /** @param events gets the outcome of each snapshot, in the pool */
     public SnapshotWriter(
@@ -71,6 +75,9 @@ public final class SnapshotWriter {
     /** Begins to write {@code frozen}, the state after the entry of {@code metadata}. By one thread at a time. */
     public void take(FrozenGroup frozen, WriteJob.Metadata metadata) {
         if (ready(true)) {
+            overwritten.set(0);
+            frozenBytes = frozen.view().heapBytes();
+            hurried = false;
             busy = true;
             replaced = false;
             long began = clock.monotonicNanos();
@@ -96,7 +103,7 @@ public final class SnapshotWriter {
             } else if (replaced) {
                 refuse(writing, began, "a newer state has replaced the one at " + index);
             } else {
-                long pause = (writing.written() - before) * 1_000_000_000L / bytesPerSecond;
+                long pause = hurried ? 0 : (writing.written() - before) * 1_000_000_000L / bytesPerSecond;
                 timers.schedule(pause, () -> pool.execute(() -> step(writing, index, began)));
             }
         } catch (IOException | RuntimeException e) {
@@ -125,6 +132,21 @@ public final class SnapshotWriter {
     /** Ends the current snapshot: its frozen state takes up heap that a newer state needs. */
     public void breakOff() {
         replaced = true;
+    }
+
+    /** Commands have replaced or removed entries of so many bytes. */
+    public void overwritten(long bytes) {
+        overwritten.addAndGet(bytes);
+    }
+
+    /** Heap that only the frozen state of the current snapshot holds, by estimate. */
+    public long retainedBytes() {
+        return busy ? Math.min(frozenBytes, overwritten.get()) : 0;
+    }
+
+    /** Writes the rest of the current snapshot without pauses, because commands wait for it. */
+    public void hurry() {
+        hurried = true;
     }
 
     /** Whether {@link #stop} was called. */

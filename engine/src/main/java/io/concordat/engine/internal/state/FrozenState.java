@@ -47,6 +47,17 @@ public final class FrozenState implements View {
         return StateDigest.bytes(pages);
     }
 
+    /** Memory that all entries are estimated to take. */
+    public long heapBytes() {
+        long sum = 0;
+        for (Page page : pages) {
+            for (TreeNode bucket : page.buckets) {
+                sum += TreeNode.bytes(bucket);
+            }
+        }
+        return sum;
+    }
+
     /** The digests of all buckets; costs what {@link #root} costs. */
     public BucketDigests buckets() {
         return StateDigest.buckets(pages);

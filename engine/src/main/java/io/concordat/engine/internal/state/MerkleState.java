@@ -24,6 +24,7 @@ public final class MerkleState implements KeyedState {
     private final List<Change> changes = new ArrayList<>();
     private boolean recording;
     private long bytes;
+    private long overwritten;
     private int fingerprint;
 
     /** What a bucket held before a write. */
@@ -43,7 +44,12 @@ public final class MerkleState implements KeyedState {
     public void put(Bytes key, Bytes value) {
         int bucket = StateDigest.bucket(key);
         TreeNode old = pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH];
-        replace(bucket, old, TreeNode.put(old, key, value));
+        TreeNode now = TreeNode.put(old, key, value);
+        replace(bucket, old, now);
+        if (now != old) {
+            long added = (long) TreeNode.ENTRY_OVERHEAD + key.length() + value.length();
+            overwritten += added - (TreeNode.bytes(now) - TreeNode.bytes(old));
+        }
     }
 
     @Override
@@ -52,6 +58,7 @@ public final class MerkleState implements KeyedState {
         TreeNode old = pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH];
         TreeNode rest = TreeNode.remove(old, key);
         replace(bucket, old, rest);
+        overwritten += TreeNode.bytes(old) - TreeNode.bytes(rest);
         return rest != old;
     }
 
@@ -108,6 +115,13 @@ public final class MerkleState implements KeyedState {
     /** A checksum of the content, kept up to date by each write. It finds accidents; only the root is a proof. */
     public int fingerprint() {
         return fingerprint;
+    }
+
+    /** Memory of the entries that were replaced or removed since the last call. Frozen views may still hold them. */
+    public long takeOverwrittenBytes() {
+        long taken = overwritten;
+        overwritten = 0;
+        return taken;
     }
 
     /** Records changes from here on, so that {@link #undo} can take them back; ends with {@link #writable}. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeNode {
     /** Of the node, two {@link Bytes} and two arrays. */
-    private static final int ENTRY_OVERHEAD = 160;
+    static final int ENTRY_OVERHEAD = 160;
 
     final Bytes key;
     final Bytes value;

@@ -1,0 +1,45 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.batch.LogEntry;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds committed entries back while an unfinished snapshot retains too much heap. Its frozen state keeps every value
+ * that commands overwrite meanwhile, so a full state could need twice its limit. The protocol bounds what waits here.
+ * Confined to the loop.
+ */
+final class ApplyGate {
+    private final Applier applier;
+    private final long mostRetained;
+    private final long stateLimit;
+    private final List<List<LogEntry>> held = new ArrayList<>();
+
+    ApplyGate(ReplicaContext context, Applier applier) {
+        this.applier = applier;
+        this.stateLimit = context.setup().settings().bytes("limits.state-bytes", "256MiB");
+        // The protocol uses the other half for entries.
+        this.mostRetained = context.limits().entryCacheBytes() / 2
+                + context.setup().facts().spareHeapBytes()
+                        / context.setup().groups().size();
+    }
+
+    void apply(List<LogEntry> entries) {
+        held.add(entries);
+        releaseIfRoom();
+    }
+
+    void releaseIfRoom() {
+        if (applier.retainedBytes() <= mostRetained + Math.max(0, stateLimit - applier.stateBytes())) {
+            release();
+        } else {
+            applier.hurrySnapshot();
+        }
+    }
+
+    /** Also needed before work that must follow all committed entries. */
+    void release() {
+        held.forEach(applier::apply);
+        held.clear();
+    }
+}
