@@ -171,6 +171,20 @@ public final class ClientSession {
         return control.closed.copy();
     }
 
+    CompletableFuture<ClientSession> awaitOpen(Duration timeout) {
+        CompletableFuture<ClientSession> open = control.opened.thenApply(nothing -> this);
+        // The session tries a little longer, so that the timer below names the reason.
+        long until = client.deadline(timeout) + client.setup.timeouts().attempt();
+        client.loop.execute(() -> control.keepOpeningUntil(until));
+        Loop.Timer timer = client.loop.schedule(Durations.nanos(timeout), () -> {
+            Outcome.Refused why = refusal(ErrorCode.NO_QUORUM, "no answer in time");
+            client.deliver(() ->
+                    open.completeExceptionally(new ClientException(ErrorCode.valueOf(why.code()), why.message())));
+        });
+        Futures.whenDone(open, timer::cancel);
+        return open;
+    }
+
     /** No caller has this session. One that was taken over stays in the group for its other clients. */
     void abandon() {
         client.loop.execute(() -> {

@@ -42,6 +42,11 @@ public final class ServiceContext {
         return client.startSession(timeToLive, listener, ClientSession.Use.ON_DEMAND);
     }
 
+    /** Fails with {@link ClientException} if {@code session} is not open within {@code timeout}. */
+    public CompletableFuture<ClientSession> awaitOpen(ClientSession session, Duration timeout) {
+        return session.awaitOpen(timeout);
+    }
+
     /** As {@link ClientSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
     public CompletableFuture<Outcome> submit(
             ClientSession session, Bytes command, Duration timeout, Duration inOutage) {

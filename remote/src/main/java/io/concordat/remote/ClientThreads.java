@@ -1,15 +1,14 @@
 package io.concordat.remote;
 
-import io.concordat.client.internal.Futures;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.OwnedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -24,27 +23,15 @@ final class ClientThreads implements HostRuntime {
 
     private final ThreadRuntime runtime = new ThreadRuntime("client");
     private final List<Loop> loops = new ArrayList<>();
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final ExecutorService callbacks =
-            new ThreadPoolExecutor(
-                    0,
-                    Integer.MAX_VALUE,
-                    1,
-                    TimeUnit.SECONDS,
-                    new SynchronousQueue<>(),
-                    ClientThreads::callbackThread) {
-                @Override
-                protected void terminated() {
-                    ended.complete(null);
-                }
-            };
+    private final OwnedThreads threads = new OwnedThreads();
+    private final ExecutorService callbacks = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            task -> threads.create("concordat-callback", task));
     private int next;
-
-    static Thread callbackThread(Runnable task) {
-        Thread thread = new Thread(task, "concordat-callback");
-        thread.setDaemon(true);
-        return thread;
-    }
 
     Executor callbacks() {
         return callbacks;
@@ -85,6 +72,6 @@ final class ClientThreads implements HostRuntime {
     public void close() {
         runtime.close();
         callbacks.shutdown();
-        Futures.await(ended, ENDING);
+        threads.running(ENDING);
     }
 }

@@ -7,6 +7,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Futures;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
+import io.concordat.runtime.internal.OwnedThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ public final class ClusterConnection implements AutoCloseable {
     private final ClusterFile cluster;
     private final ClusterClient client;
     private final ClientResources resources;
-    private final ExecutorService callbacks = Executors.newSingleThreadExecutor(ClientThreads::callbackThread);
+    private final ExecutorService callbacks = Executors.newSingleThreadExecutor(ClusterConnection::callbackThread);
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private ClusterConnection(ClusterFile cluster, ClientFile identity, int group) {
@@ -36,7 +37,7 @@ public final class ClusterConnection implements AutoCloseable {
     }
 
     public static Thread callbackThread(Runnable task) {
-        return ClientThreads.callbackThread(task);
+        return new OwnedThreads().create("concordat-callback", task);
     }
 
     public ClusterFile cluster() {
@@ -72,7 +73,7 @@ public final class ClusterConnection implements AutoCloseable {
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private @Nullable ClientResources resources;
         private @Nullable SharedConnections connections;
-        private boolean closed;
+        private volatile boolean closed;
 
         public Groups(ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
             this.cluster = cluster;
@@ -105,7 +106,7 @@ public final class ClusterConnection implements AutoCloseable {
                     name, resources.newClient(number, connections, resources.callbacks()), session, timeout);
         }
 
-        synchronized boolean isClosed() {
+        boolean isClosed() {
             return closed;
         }
 

@@ -16,7 +16,6 @@ import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +41,9 @@ public final class ConcordatClient implements AutoCloseable {
     private final ClusterFile cluster;
     private final Duration timeout;
     private final ClusterConnection.Groups groups;
-    private final List<AutoCloseable> opened = new ArrayList<>();
+
     private @Nullable LockClient locks;
-    private boolean closed;
+    private volatile @Nullable LimiterClient limits;
 
     private ConcordatClient(ClusterFile cluster, ClientFile identity, Duration timeout) {
         this.cluster = cluster;
@@ -72,12 +71,30 @@ public final class ConcordatClient implements AutoCloseable {
         }
     }
 
+    /**
+     * Connects without files, for secrets from a vault or the environment.
+     *
+     * @param clientToml the content of {@code client.toml}
+     * @param clusterToml the content of {@code cluster.toml}
+     * @throws IllegalArgumentException for a text that is wrong
+     */
+    public static ConcordatClient connectWithText(String clientToml, String clusterToml, Duration timeout) {
+        try {
+            return new ConcordatClient(
+                    ClusterFile.parse(clusterToml, "the text of " + ClusterFile.NAME),
+                    ClientFile.parse(clientToml, "the text of " + ClientFile.NAME),
+                    timeout);
+        } catch (ConfigRefused e) {
+            throw e.asIllegalArgument();
+        }
+    }
+
     /** Throws {@link IllegalArgumentException} with the names of all groups if the cluster has no such group. */
     public Group group(String name) {
         return clientGroup(name);
     }
 
-    private ClientGroup clientGroup(String name) {
+    ClientGroup clientGroup(String name) {
         try {
             return groups.clientGroup(name);
         } catch (ConfigRefused e) {
@@ -90,17 +107,17 @@ public final class ConcordatClient implements AutoCloseable {
         return new TypedGroup<>(group(name), codec);
     }
 
-    /** Locks with the usual lease of 10 seconds, renewed in the background. Returns the same object at every call. */
+    /** Locks with the usual lease of 10 seconds, renewed in the background. The same object until it is closed. */
     public synchronized LockClient locks() {
-        if (locks == null) {
+        if (locks == null || (locks.isClosed() && !groups.isClosed())) {
             locks = locks(LockOptions.DEFAULTS);
         }
         return locks;
     }
 
     /** A lock client with a session of its own. */
-    public synchronized LockClient locks(LockOptions options) {
-        return closeLater(LockClient.of(group(SERVICES), options));
+    public LockClient locks(LockOptions options) {
+        return LockClient.of(group(SERVICES), options);
     }
 
     public CounterClient counters() {
@@ -108,13 +125,23 @@ public final class ConcordatClient implements AutoCloseable {
     }
 
     /** The client that stores rate limits and asks the cluster for each decision. */
-    public LimiterClient limits() {
-        return LimiterClient.of(group(SERVICES));
+    public synchronized LimiterClient limits() {
+        Group services = group(SERVICES);
+        LimiterClient known = limits;
+        if (known == null) {
+            known = LimiterClient.of(services);
+            limits = known;
+        }
+        return known;
     }
 
-    /** Rate limits decided in this process, in nanoseconds, for names that begin with {@code prefix}. */
-    public synchronized LocalLimiter limiter(String prefix) {
-        return closeLater(limits().local(prefix));
+    /**
+     * Rate limits decided in this process, in nanoseconds, for names that begin with {@code prefix}. There is one
+     * limiter for a prefix, as in {@link LimiterClient#shared}. It need not be closed.
+     */
+    public LocalLimiter limiter(String prefix) {
+        LimiterClient known = limits;
+        return (known == null || groups.isClosed() ? limits() : known).shared(prefix);
     }
 
     /** Asks all nodes about all groups. It writes nothing, and completes normally also if no node answers. */
@@ -134,29 +161,22 @@ public final class ConcordatClient implements AutoCloseable {
                         new ClusterStatus(all.stream().flatMap(List::stream).toList(), quorum));
     }
 
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        opened.add(resource);
-        return resource;
+    /** Commands of {@code group} with receipts. Throws {@link IllegalStateException} under Raft, which has none. */
+    public Receipts receipts(String group) {
+        return new Receipts(cluster, clientGroup(group), timeout);
     }
 
-    /** Gives back locks and unused tokens, and ends the sessions. */
+    /** Snapshots, leadership and sessions, for a client that has connected with {@code admin.toml}. */
+    public ClusterAdmin admin() {
+        return new ClusterAdmin(this, timeout);
+    }
+
+    /**
+     * Leaves elections, gives back locks and unused tokens, and ends sessions and threads. Waits three seconds at most
+     * for the cluster, also in an interrupted thread. Callbacks may call it.
+     */
     @Override
     public void close() {
-        List<AutoCloseable> resources;
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            resources = new ArrayList<>(opened);
-        }
-        resources.add(groups);
-        for (AutoCloseable resource : resources) {
-            try {
-                resource.close();
-            } catch (Exception e) {
-                throw new IllegalStateException("cannot close " + resource, e);
-            }
-        }
+        groups.close();
     }
 }

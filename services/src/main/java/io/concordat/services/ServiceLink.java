@@ -3,7 +3,11 @@ package io.concordat.services;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.ClientGroup;
+import io.concordat.client.ServiceContext;
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.services.internal.ClusterLink;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -14,7 +18,8 @@ public interface ServiceLink {
     CompletableFuture<Outcome> query(Bytes query);
 
     static ServiceLink of(Group group) {
-        return of(group::submit, group::query);
+        ServiceLink link = of(group::submit, group::query);
+        return group instanceof ClientGroup ours ? new ClusterLink(link, ServiceContext.of(ours.client())) : link;
     }
 
     static ServiceLink of(
@@ -36,8 +41,8 @@ public interface ServiceLink {
     default ServiceLink service(String name) {
         Bytes prefix = Services.prefix(name);
         return of(
-                command -> submit(Bytes.concat(prefix, command)).thenApply(ServiceLink::unwrap),
-                query -> query(Bytes.concat(prefix, query)).thenApply(ServiceLink::unwrap));
+                command -> Futures.map(submit(Bytes.concat(prefix, command)), ServiceLink::unwrap),
+                query -> Futures.map(query(Bytes.concat(prefix, query)), ServiceLink::unwrap));
     }
 
     /** The reply of the service itself, without the byte that {@link Services} puts before it. */

@@ -1,15 +1,14 @@
 package io.concordat.client.internal;
 
+import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /** What {@link CompletableFuture} lacks: cancellation that reaches the source, and waiting through interrupts. */
@@ -47,25 +46,10 @@ public final class Futures {
     }
 
     /** Returns whether {@code future} was done in time. An interrupt does not end the wait, and stays set. */
-    public static boolean await(Future<?> future, Duration timeout) {
-        long deadline = System.nanoTime() + Durations.nanos(timeout);
-        boolean interrupted = false;
-        try {
-            while (true) {
-                try {
-                    future.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                    return true;
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                } catch (ExecutionException | CancellationException | TimeoutException e) {
-                    return future.isDone();
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    public static boolean await(CompletableFuture<?> future, Duration timeout) {
+        CountDownLatch done = new CountDownLatch(1);
+        whenDone(future, done::countDown);
+        return Uninterruptibly.await(Duration.ofNanos(Durations.nanos(timeout)), done::await);
     }
 
     /** The failure without the wrappers of futures. */

@@ -5,14 +5,17 @@ import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceCatalog.CounterProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
 import io.concordat.services.counter.CounterMessages.CounterList;
 import io.concordat.services.counter.CounterMessages.CounterReply;
+import io.concordat.services.internal.NameLimit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +41,8 @@ public final class CounterClient {
     }
 
     public CompletableFuture<CounterResult> get(String name) {
-        return link.query(CounterMessages.encodeGet(Bytes.utf8(name))).thenApply(CounterResult::of);
+        Bytes key = Bytes.utf8(name);
+        return Futures.map(link.query(CounterMessages.encodeGet(key)), outcome -> result(outcome, key));
     }
 
     public CompletableFuture<CounterResult> add(String name, long delta) {
@@ -65,10 +69,14 @@ public final class CounterClient {
 
     /**
      * Deletes the counter after {@code time}; {@link Duration#ZERO}: never. Writes leave the deadline as it is, unless
-     * they bring the counter to 0, which deletes it.
+     * they bring the counter to 0, which deletes it. A counter that is 0 takes no deadline.
      */
     public CompletableFuture<CounterResult> expire(String name, Duration time) {
-        return submit(new CounterCommand.Expire(Bytes.utf8(name), time.toNanos()));
+        if (time.isNegative()) {
+            return CompletableFuture.completedFuture(new CounterResult.Refused(
+                    ErrorCode.MALFORMED.name(), "the time of an expiry is negative: " + time, null));
+        }
+        return submit(new CounterCommand.Expire(Bytes.utf8(name), TimeUnit.NANOSECONDS.convert(time)));
     }
 
     /**
@@ -77,14 +85,18 @@ public final class CounterClient {
      * @param after the last name of the page before; empty for the first page
      */
     public CompletableFuture<CounterList> list(String prefix, Bytes after) {
-        return link.query(CounterMessages.encode(new CounterList.Request(Bytes.utf8(prefix), after)))
-                .thenApply(outcome -> {
-                    try {
-                        return CounterMessages.decodeListed(outcome.orThrow());
-                    } catch (MalformedException e) {
-                        throw new OutcomeException(new Outcome.Unknown("the reply is not a list of counters"));
-                    }
-                });
+        Bytes start = Bytes.utf8(prefix);
+        return Futures.map(link.query(CounterMessages.encode(new CounterList.Request(start, after))), outcome -> {
+            try {
+                return CounterMessages.decodeListed(outcome.orThrow());
+            } catch (MalformedException e) {
+                if (result(outcome, start.length() < after.length() ? after : start)
+                        instanceof CounterResult.Refused no) {
+                    throw new OutcomeException(new Outcome.Refused(no.code(), no.message()));
+                }
+                throw new OutcomeException(new Outcome.Unknown("the reply is not a list of counters"));
+            }
+        });
     }
 
     public CompletableFuture<CounterResult> submit(CounterCommand command) {
@@ -93,7 +105,19 @@ public final class CounterClient {
 
     /** {@code payload}: bytes that the service ignores, for benchmarks. */
     public CompletableFuture<CounterResult> submit(CounterCommand command, Bytes payload) {
-        return link.submit(CounterMessages.encode(command, payload)).thenApply(CounterResult::of);
+        return Futures.map(
+                link.submit(CounterMessages.encode(command, payload)), outcome -> result(outcome, command.name()));
+    }
+
+    private CounterResult result(Outcome outcome, Bytes name) {
+        CounterResult result = CounterResult.of(outcome);
+        if (outcome instanceof Outcome.Reply
+                && result instanceof CounterResult.Refused refused
+                && refused.code().equals(ErrorCode.MALFORMED.name())) {
+            return new CounterResult.Refused(
+                    refused.code(), NameLimit.of(link).explain(ErrorCode.MALFORMED, name), refused.found());
+        }
+        return result;
     }
 
     /** The outcome of a counter command or read. */

@@ -5,13 +5,18 @@ import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.client.internal.Futures;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceLink;
+import io.concordat.services.internal.ClusterLink;
+import io.concordat.services.internal.NameLimit;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Listed;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LimiterClient {
     private final ServiceLink link;
+    private final Map<String, LocalLimiter> shared = new ConcurrentHashMap<>();
 
     public LimiterClient(ServiceLink link) {
         this.link = link;
@@ -47,51 +53,80 @@ public final class LimiterClient {
     }
 
     /**
-     * Takes {@code cost} tokens under {@code limit} instead of the stored limit. What was consumed under another limit
-     * still counts.
+     * Takes {@code cost} tokens under {@code limit} instead of the stored limit. A name has one bucket, so two limits
+     * that apply together need two names.
      */
     public CompletableFuture<Decision> take(String name, long cost, @Nullable RateLimit limit) {
-        return submit(new LimiterRequest.Take(Bytes.utf8(name), cost, limit)).thenApply(Decision.class::cast);
+        LimiterRequest request = new LimiterRequest.Take(Bytes.utf8(name), cost, limit);
+        return Futures.map(link.submit(request.encode()), outcome -> (Decision) reply(outcome, name));
     }
 
-    /** What {@link #take} would answer now. Takes and writes nothing. */
+    /** What {@link #take} would have answered at the group's last batch. Takes and writes nothing. */
     public CompletableFuture<Decision> peek(String name, long cost, @Nullable RateLimit limit) {
-        return query(new LimiterRequest.Peek(Bytes.utf8(name), cost, limit)).thenApply(Decision.class::cast);
+        LimiterRequest request = new LimiterRequest.Peek(Bytes.utf8(name), cost, limit);
+        return Futures.map(link.query(request.encode()), outcome -> (Decision) reply(outcome, name));
     }
 
     /** Stores the limit of a name, or of all names that begin like {@code pattern} when it ends in {@code *}. */
     public CompletableFuture<Void> store(String pattern, RateLimit limit) {
-        return submit(new LimiterRequest.Store(Bytes.utf8(pattern), limit)).thenAccept(stored -> {});
+        LimiterRequest request = new LimiterRequest.Store(Bytes.utf8(pattern), limit);
+        return change(request, pattern);
     }
 
     public CompletableFuture<Void> remove(String pattern) {
-        return submit(new LimiterRequest.Store(Bytes.utf8(pattern), null)).thenAccept(stored -> {});
+        LimiterRequest request = new LimiterRequest.Store(Bytes.utf8(pattern), null);
+        return change(request, pattern);
     }
 
     /** Limits and names in use that begin with {@code prefix}; {@code after} is empty, or the last entry's cursor. */
     public CompletableFuture<Listed> list(String prefix, Bytes after) {
-        return query(new LimiterRequest.ListLimits(Bytes.utf8(prefix), after)).thenApply(Listed.class::cast);
+        LimiterRequest request = new LimiterRequest.ListLimits(Bytes.utf8(prefix), after);
+        return Futures.map(link.query(request.encode()), outcome -> (Listed) reply(outcome, prefix));
     }
 
     /** Decisions in this process, for names that begin with {@code prefix}. Close it when it is no longer used. */
     public LocalLimiter local(String prefix) {
-        return LocalLimiter.start(this, prefix);
+        LocalLimiter limiter = LocalLimiter.start(this, prefix);
+        if (link instanceof ClusterLink known) {
+            known.context().closeWithClient(limiter::stop, limiter.stopped());
+        }
+        return limiter;
+    }
+
+    /**
+     * As {@link #local}, but callers with the same prefix get the same limiter. It ends when each of them has closed
+     * it, or with the cluster client.
+     */
+    public LocalLimiter shared(String prefix) {
+        LocalLimiter known = shared.get(prefix);
+        if (known != null && known.addUser()) {
+            return known;
+        }
+        LocalLimiter limiter =
+                shared.compute(prefix, (key, other) -> other != null && other.addUser() ? other : local(key));
+        Futures.whenDone(limiter.stopped(), () -> shared.remove(prefix, limiter));
+        return limiter;
+    }
+
+    NameLimit nameLimit() {
+        return NameLimit.of(link);
     }
 
     CompletableFuture<LimiterReply> submit(LimiterRequest request) {
-        return link.submit(request.encode()).thenApply(LimiterClient::reply);
+        return link.submit(request.encode()).thenApply(outcome -> reply(outcome, ""));
     }
 
-    private CompletableFuture<LimiterReply> query(LimiterRequest request) {
-        return link.query(request.encode()).thenApply(LimiterClient::reply);
+    private CompletableFuture<Void> change(LimiterRequest request, String pattern) {
+        CompletableFuture<Outcome> sent = link.submit(request.encode());
+        return Futures.cancelling(sent, sent.thenAccept(outcome -> reply(outcome, pattern)));
     }
 
-    private static LimiterReply reply(Outcome outcome) {
+    private LimiterReply reply(Outcome outcome, String name) {
         try {
             LimiterReply reply = LimiterReply.decode(outcome.orThrow());
             if (reply instanceof LimiterReply.Refused refused) {
                 throw new OutcomeException(new Outcome.Refused(
-                        refused.code().name(), refused.code().meaning()));
+                        refused.code().name(), nameLimit().explain(refused.code(), Bytes.utf8(name))));
             }
             return reply;
         } catch (MalformedException e) {

@@ -1,14 +1,19 @@
 package io.concordat.services.limiter;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.config.Limits;
+import io.concordat.client.internal.Futures;
+import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ClusterTime;
+import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.Uninterruptibly;
+import io.concordat.services.internal.NameLimit;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Renewed;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Renew;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,13 +29,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides in this process, from tokens that were reserved in advance. A decision costs one atomic subtraction. The
- * group receives about ten requests a second, for all names together.
+ * Decides in this process, from tokens that were reserved in advance. A decision costs one atomic subtraction. One
+ * request to the group renews the tokens of many names.
  *
  * <p>Reserved tokens count against the limit from the moment the group grants them, so that all clients together never
  * exceed it. A reservation ends by cluster time. The client stops using it earlier: it measures from before the request
  * was sent, allows for a clock that is 1 % slow, and subtracts the time that a Byzantine primary could gain. The tokens
- * of a crashed client are free again when its reservation ends.
+ * of a crashed client count as spent when its reservation ends.
  *
  * <p>The size of a reservation follows demand. When tokens run out although the group may have more, a call waits for
  * the next grant; when the group has none, it is refused at once. Thread-safe.
@@ -47,6 +52,7 @@ public final class LocalLimiter implements AutoCloseable {
     private static final long MIN_PAUSE = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long MAX_PAUSE = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final int MAX_IN_FLIGHT = 4;
     /** A name that was not used during so many renewals in a row, one about every second, is given up. */
     private static final int MAX_UNUSED_RENEWALS = 5;
@@ -61,6 +67,11 @@ public final class LocalLimiter implements AutoCloseable {
     private final Thread renewer;
     private long swept;
     private volatile boolean closed;
+    /** When the group has last answered, or when the oldest unanswered request was sent if that was later. */
+    private volatile long silentSince;
+
+    private final AtomicLong users = new AtomicLong(1);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     /** Starts a limiter with a thread that renews its tokens. */
     static LocalLimiter start(LimiterClient client, String prefix) {
@@ -78,12 +89,12 @@ public final class LocalLimiter implements AutoCloseable {
         this.holder = holder;
         this.clock = clock;
         this.swept = clock.getAsLong();
-        this.renewer = new Thread(this::renewAll, "concordat-limiter");
-        renewer.setDaemon(true);
+        this.renewer = new OwnedThreads().create("concordat-limiter", this::renewAll);
     }
 
     /**
      * Takes one token of {@code name}; false when the limit is reached or the group gives no answer within a second.
+     * Also false after {@link #close}, and if an interrupted thread would have to wait.
      */
     public boolean tryTake(String name) {
         return tryTake(name, 1);
@@ -92,6 +103,9 @@ public final class LocalLimiter implements AutoCloseable {
     public boolean tryTake(String name, long cost) {
         if (cost < 1) {
             throw new IllegalArgumentException("a cost is at least 1, not " + cost);
+        }
+        if (closed) {
+            return false;
         }
         Share share = share(name);
         return share.spend(cost) || share.awaitMore(cost);
@@ -122,11 +136,32 @@ public final class LocalLimiter implements AutoCloseable {
         return clock.getAsLong() - share(name).renewedAt;
     }
 
-    /** Gives unused tokens back, without waiting for the answer. */
+    /**
+     * Gives unused tokens back and waits for the answer, for two seconds at most. A {@linkplain LimiterClient#shared
+     * shared} limiter does so when its last user closes it.
+     */
     @Override
     public void close() {
+        if (users.decrementAndGet() <= 0) {
+            CompletableFuture<Void> unused = stop();
+            Uninterruptibly.join(CLOSE_TIMEOUT, renewer);
+        }
+    }
+
+    /** Returns false if the limiter is closed. */
+    boolean addUser() {
+        return !closed && users.getAndUpdate(count -> count > 0 ? count + 1 : count) > 0;
+    }
+
+    /** Closes it for all users, without waiting. */
+    CompletableFuture<Void> stop() {
         closed = true;
         LockSupport.unpark(renewer);
+        return stopped;
+    }
+
+    CompletableFuture<Void> stopped() {
+        return stopped;
     }
 
     /** The tokens of one name. */
@@ -141,6 +176,9 @@ public final class LocalLimiter implements AutoCloseable {
         private volatile @Nullable CompletableFuture<Void> renewal;
         /** With fewer tokens than this, a renewal is requested. */
         private volatile long low;
+
+        /** The tokens are too old to use. They are kept, so that the next request can give them back. */
+        private volatile boolean lapsed;
 
         private volatile boolean noLimit;
         /** The highest cost of a call that waits. */
@@ -159,13 +197,16 @@ public final class LocalLimiter implements AutoCloseable {
         Share(String name) {
             this.key = name;
             this.name = Bytes.utf8(prefix + name);
-            if (this.name.isEmpty() || this.name.length() > Limits.DEFAULTS.nameBytes()) {
-                throw new IllegalArgumentException("a name has 1 to " + Limits.DEFAULTS.nameBytes() + " bytes, not "
-                        + this.name.length() + ": " + prefix + name);
+            NameLimit limit = client.nameLimit();
+            if (!limit.allows(this.name)) {
+                throw new IllegalArgumentException(limit.explain(ErrorCode.MALFORMED, this.name));
             }
         }
 
         boolean spend(long cost) {
+            if (lapsed) {
+                return false;
+            }
             // Subtracting first and correcting later would create tokens when a renewal sets them in between.
             long had = tokens.get();
             while (had >= cost && !tokens.compareAndSet(had, had - cost)) {
@@ -192,10 +233,14 @@ public final class LocalLimiter implements AutoCloseable {
                             + "': store one for this name or a prefix with LimiterClient.store or `concordat"
                             + " limit set`");
                 }
-                if (full) {
-                    return takeAtGroup(cost);
-                }
                 long now = clock.getAsLong();
+                if (inFlight.get() > 0 && now - silentSince > WAIT_NANOS) {
+                    // In an outage, waiting callers would use up the threads of their program.
+                    return false;
+                }
+                if (full) {
+                    return takeAtGroup(cost, deadline - now);
+                }
                 if (now - exhaustedUntil < 0 || now - deadline >= 0) {
                     return false;
                 }
@@ -214,9 +259,11 @@ public final class LocalLimiter implements AutoCloseable {
             return false;
         }
 
-        private boolean takeAtGroup(long cost) {
+        private boolean takeAtGroup(long cost, long nanos) {
             CompletableFuture<Decision> decision = client.take(prefix + key, cost);
-            return answered(decision, WAIT_NANOS) && decision.join().allowed();
+            boolean allowed = answered(decision, nanos) && decision.join().allowed();
+            decision.cancel(false);
+            return allowed;
         }
 
         private static boolean answered(CompletableFuture<?> request, long nanos) {
@@ -255,15 +302,13 @@ public final class LocalLimiter implements AutoCloseable {
 
         /** The next request: for twice the tokens that a round has used on average since the last answer. */
         synchronized Renew.Share request(long now) {
-            if (now - usableUntil >= 0) {
-                tokens.set(0);
-            }
+            long returned = now - usableUntil >= 0 ? tokens.getAndSet(0) : 0;
             long holds = tokens.get();
-            long spent = Math.max(0, granted - holds);
+            long spent = Math.max(0, granted - holds - returned);
             unusedRenewals = spent == 0 ? unusedRenewals + 1 : 0;
             double rounds = Math.max(1.0, (double) (now - renewedAt) / roundNanos);
             wanted = Math.max(wanted, (long) (2 * spent / rounds) + 1);
-            return new Renew.Share(name, holds, 0, wanted, null);
+            return new Renew.Share(name, holds, returned, wanted, null);
         }
 
         synchronized void renewed(Renew.Share request, Renewed.Granted grant, long sentAt) {
@@ -278,6 +323,7 @@ public final class LocalLimiter implements AutoCloseable {
             renewedAt = sentAt;
             low = granted / 2;
             long now = clock.getAsLong();
+            lapsed = now - usableUntil >= 0;
             // Over a long distance the tokens must last until the next answer.
             roundNanos = Math.max(ROUND_NANOS, Math.min(MAX_ROUND_NANOS, 2 * (now - sentAt)));
             noLimit = grant.retryAfterNanos() < 0;
@@ -291,19 +337,23 @@ public final class LocalLimiter implements AutoCloseable {
             answered();
         }
 
-        /** There is no answer. The tokens are not used any more; in the group they return when the reservation ends. */
+        /** There is no answer. The tokens are not used any more; the group counts them as spent. */
         synchronized void lost() {
             tokens.set(0);
             granted = 0;
             answered();
         }
 
-        private void answered() {
+        private synchronized void answered() {
             CompletableFuture<Void> done = renewal;
             renewal = null;
             if (done != null) {
                 done.complete(null);
             }
+        }
+
+        synchronized void checkAge(long now) {
+            lapsed = now - usableUntil >= 0;
         }
 
         /** Whether it is worth renewing before the next use, which would wait for tokens otherwise. */
@@ -318,7 +368,7 @@ public final class LocalLimiter implements AutoCloseable {
             }
             long unused = tokens.getAndSet(0);
             granted = 0;
-            return unused > 0 && clock.getAsLong() - usableUntil < 0 ? new Renew.Share(name, 0, unused, 0, null) : null;
+            return unused > 0 ? new Renew.Share(name, 0, unused, 0, null) : null;
         }
     }
 
@@ -329,8 +379,14 @@ public final class LocalLimiter implements AutoCloseable {
                 LockSupport.parkNanos(this, pause);
             }
         }
-        giveBack(shares.values());
-        due.forEach(Share::lost);
+        long deadline = clock.getAsLong() + WAIT_NANOS;
+        // Renewals in flight bring further tokens.
+        while (inFlight.get() > 0 && clock.getAsLong() - deadline < 0) {
+            LockSupport.parkNanos(this, MIN_PAUSE);
+        }
+        due.forEach(Share::answered);
+        Futures.await(giveBack(shares.values()), Duration.ofNanos(deadline - clock.getAsLong()));
+        stopped.complete(null);
     }
 
     /** Sends what is due. Returns after how many nanoseconds to call it again. */
@@ -355,9 +411,14 @@ public final class LocalLimiter implements AutoCloseable {
             some.add(share);
             requests.add(share.request(now));
         }
+        if (inFlight.get() == 0) {
+            silentSince = now;
+        }
         inFlight.incrementAndGet();
         client.submit(new Renew(holder, TTL_NANOS, requests)).whenComplete((reply, failure) -> {
-            inFlight.decrementAndGet();
+            if (failure == null) {
+                silentSince = clock.getAsLong();
+            }
             for (int i = 0; i < some.size(); i++) {
                 if (reply instanceof Renewed renewed && renewed.grants().size() == some.size()) {
                     some.get(i).renewed(requests.get(i), renewed.grants().get(i), now);
@@ -365,6 +426,7 @@ public final class LocalLimiter implements AutoCloseable {
                     some.get(i).lost();
                 }
             }
+            inFlight.decrementAndGet();
             LockSupport.unpark(renewer);
         });
     }
@@ -374,6 +436,7 @@ public final class LocalLimiter implements AutoCloseable {
         List<Share> unused = new ArrayList<>();
         for (Share share : shares.values()) {
             if (now - share.usableUntil + USABLE_NANOS / 2 > 0) {
+                share.checkAge(now);
                 if (share.inUse()) {
                     share.askForMore();
                 } else {
@@ -381,10 +444,10 @@ public final class LocalLimiter implements AutoCloseable {
                 }
             }
         }
-        giveBack(unused);
+        CompletableFuture<Void> unusedAnswer = giveBack(unused);
     }
 
-    private void giveBack(Collection<Share> unused) {
+    private CompletableFuture<Void> giveBack(Collection<Share> unused) {
         List<Renew.Share> returned = new ArrayList<>();
         for (Share share : unused) {
             shares.remove(share.key, share);
@@ -393,11 +456,11 @@ public final class LocalLimiter implements AutoCloseable {
                 returned.add(rest);
             }
         }
+        List<CompletableFuture<LimiterReply>> answers = new ArrayList<>();
         for (int from = 0; from < returned.size(); from += LimiterRequest.MAX_RENEWALS) {
             int to = Math.min(returned.size(), from + LimiterRequest.MAX_RENEWALS);
-            // Without an answer the tokens return when their reservation ends.
-            client.submit(new Renew(holder, TTL_NANOS, List.copyOf(returned.subList(from, to))))
-                    .exceptionally(failure -> new LimiterReply.Stored());
+            answers.add(client.submit(new Renew(holder, TTL_NANOS, List.copyOf(returned.subList(from, to)))));
         }
+        return Futures.all(answers);
     }
 }

@@ -1,10 +1,13 @@
 package io.concordat.services.lock;
 
+import io.concordat.client.internal.Futures;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
-import java.util.concurrent.CancellationException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,13 +33,14 @@ public final class Election implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
     private static final long MIN_PAUSE_MILLIS = 100;
     private static final long MAX_PAUSE_MILLIS = 5_000;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final LockClient locks;
     private final String name;
     private final Task task;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile @Nullable CompletableFuture<HeldLock> candidacy;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile @Nullable HeldLock leadership;
 
     /** What the elected process does. */
@@ -50,16 +54,18 @@ public final class Election implements AutoCloseable {
         this.locks = locks;
         this.name = name;
         this.task = task;
-        this.thread = new Thread(this::run, "election-" + name);
-        thread.setDaemon(true);
-        thread.start();
+        this.thread = new OwnedThreads().create("election-" + name, this::run);
     }
 
     /**
-     * Becomes a candidate for {@code name}, the lock {@code election/name}. The caller closes {@code locks}.
+     * Becomes a candidate for {@code name}, the lock {@code election/name}. The caller closes {@code locks}, which
+     * ends the election too.
      */
     public static Election join(LockClient locks, String name, Task task) {
-        return new Election(locks, name, task);
+        Election election = new Election(locks, name, Objects.requireNonNull(task));
+        locks.children().add(election::leave, election.ended);
+        election.thread.start();
+        return election;
     }
 
     /** Whether this process leads now. */
@@ -71,27 +77,29 @@ public final class Election implements AutoCloseable {
     private void run() {
         long pause = MIN_PAUSE_MILLIS;
         while (closed.getCount() > 0) {
-            CompletableFuture<HeldLock> waiting = locks.acquireAsync(LockRequest.exclusive("election/" + name));
-            candidacy = waiting;
             try {
-                lead(waiting.get());
+                lead(locks.acquireInterruptibly(
+                        LockRequest.exclusive("election/" + name).as(locks.newOwner())));
                 pause = MIN_PAUSE_MILLIS;
-            } catch (InterruptedException | CancellationException e) {
+            } catch (InterruptedException e) {
                 LOG.debug("election {}: the candidacy has ended", name);
-            } catch (ExecutionException e) {
-                LOG.warn("election {}: cannot become a candidate, next try in {} ms", name, pause, e.getCause());
+            } catch (LockFailedException e) {
+                if (!locks.isClosed()) {
+                    LOG.warn("election {}: cannot become a candidate, next try in {} ms", name, pause, e);
+                }
                 pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);
-            } finally {
-                waiting.cancel(false);
             }
+            // An interrupt that the task has left behind must not cut the pause short.
+            Thread.interrupted();
             pause(pause);
         }
+        ended.complete(null);
     }
 
     private void lead(HeldLock held) {
         try (held) {
             leadership = held;
-            held.onLost(thread::interrupt);
+            held.onLost(() -> interrupt(held));
             if (closed.getCount() > 0) {
                 task.lead(held);
             }
@@ -101,7 +109,16 @@ public final class Election implements AutoCloseable {
             // An error too: otherwise this process would never be a candidate again.
             LOG.error("election {}: the task of the leader has failed; another candidate takes over", name, e);
         } finally {
-            leadership = null;
+            synchronized (this) {
+                leadership = null;
+            }
+        }
+    }
+
+    /** A late report of a loss must not interrupt the next leadership. */
+    private synchronized void interrupt(HeldLock lost) {
+        if (lost.equals(leadership)) {
+            thread.interrupt();
         }
     }
 
@@ -114,19 +131,38 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    /** Leaves the election: interrupts the task, waits up to 10 seconds for its end, and gives the leadership back. */
+    /**
+     * Leaves the election. {@link HeldLock#isHeld} is false at once, and the task is interrupted. The next candidate is
+     * elected when the task has ended, or after 10 seconds. Waits for that, unless the task itself calls it.
+     */
     @Override
     public void close() {
+        CompletableFuture<Void> left = leave();
+        if (!thread.equals(Thread.currentThread())) {
+            Futures.await(left, CLOSE_TIMEOUT);
+            Uninterruptibly.join(Duration.ofMillis(MIN_PAUSE_MILLIS), thread);
+        }
+    }
+
+    private synchronized CompletableFuture<Void> leave() {
+        if (closed.getCount() == 0) {
+            return ended;
+        }
         closed.countDown();
-        CompletableFuture<HeldLock> waiting = candidacy;
-        if (waiting != null) {
-            waiting.cancel(false);
+        HeldLock held = leadership;
+        if (held != null) {
+            held.resign();
+            Loop.Timer timer = locks.context().schedule(CLOSE_TIMEOUT.toNanos(), () -> {
+                LOG.warn(
+                        "election {}: the task still runs {} after close; another candidate takes over",
+                        name,
+                        CLOSE_TIMEOUT);
+                held.revoke();
+                ended.complete(null);
+            });
+            Futures.whenDone(ended, timer::cancel);
         }
         thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(10).toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        return ended;
     }
 }

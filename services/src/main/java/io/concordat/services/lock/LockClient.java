@@ -2,30 +2,27 @@ package io.concordat.services.lock;
 
 import io.concordat.api.Group;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientException;
 import io.concordat.client.ClientGroup;
+import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
+import io.concordat.client.ServiceContext;
+import io.concordat.client.internal.CloseHooks;
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.LockMessages.LockPage;
 import io.concordat.services.lock.LockMessages.LockQuery;
-import io.concordat.services.lock.LockSession.Acquisition;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -38,17 +35,22 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Thread-safe. Do not call blocking methods in callbacks of the cluster client.
+ * <p>Thread-safe. It has no thread of its own, and is closed with its cluster client at the latest.
  */
 public final class LockClient implements AutoCloseable {
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1_500);
 
     private final ClusterClient cluster;
     private final LockOptions options;
-    private final Loop loop;
+    private final ServiceContext context;
+    private final Map<ThreadLock.Holder, Deque<HeldLock>> threadHolds = new ConcurrentHashMap<>();
+    /** Elections, and acquisitions that have no result yet. */
+    private final CloseHooks children = new CloseHooks();
+
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final AtomicLong owners = new AtomicLong();
     private @Nullable LockSession holding;
-    private @Nullable CompletableFuture<LockSession> opening;
+
     private boolean closed;
 
     /**
@@ -62,7 +64,8 @@ public final class LockClient implements AutoCloseable {
         }
         this.cluster = cluster;
         this.options = options;
-        this.loop = cluster.runtime().newLoop("locks");
+        this.context = ServiceContext.of(cluster);
+        context.closeWithClient(() -> stop(true), ended);
     }
 
     /** Throws {@link IllegalArgumentException} for a group that this library did not make. */
@@ -73,35 +76,39 @@ public final class LockClient implements AutoCloseable {
         throw new IllegalArgumentException("locks need sessions, which " + group + " does not offer");
     }
 
-    long surplusNanos() {
-        return cluster.surplusNanos();
+    CloseHooks children() {
+        return children;
     }
 
-    LockOptions options() {
-        return options;
+    ServiceContext context() {
+        return context;
     }
 
-    Clock clock() {
-        return cluster.runtime().clock();
+    /** The name of an owner that no other acquisition has. */
+    String newOwner() {
+        return "task-" + owners.incrementAndGet();
     }
 
-    Loop loop() {
-        return loop;
-    }
-
-    /** Waits without a limit. Throws {@link LockFailedException}; with LOCK_BUSY when interrupted. */
+    /**
+     * Waits in the queue without a limit. Throws {@link LockFailedException}: with LOCK_BUSY when interrupted, with
+     * NO_QUORUM or TIMEOUT if the cluster does not take the request within {@link LockOptions#timeout}.
+     */
     public HeldLock acquire(String name) {
         return acquire(LockRequest.exclusive(name));
     }
 
-    /** Waits at most {@code timeout}. Throws {@link LockFailedException}; with LOCK_BUSY after the timeout. */
+    /**
+     * Waits at most {@code timeout}, for the cluster and for the lock together. Then it throws {@link
+     * LockFailedException}: with LOCK_BUSY if another owner holds the lock. A cluster that accepts connections gets at
+     * least 750 ms to answer.
+     */
     public HeldLock acquire(String name, Duration timeout) {
         return acquire(LockRequest.exclusive(name).within(timeout));
     }
 
     public HeldLock acquire(LockRequest request) {
         try {
-            return await(acquireAsync(mine(request)));
+            return acquireInterruptibly(request);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LockFailedException(ErrorCode.LOCK_BUSY, "interrupted while waiting for " + request.name());
@@ -109,7 +116,26 @@ public final class LockClient implements AutoCloseable {
     }
 
     HeldLock acquireInterruptibly(LockRequest request) throws InterruptedException {
-        return await(acquireAsync(mine(request)));
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        CompletableFuture<HeldLock> attempt = start(mine(request));
+        try {
+            return attempt.get();
+        } catch (InterruptedException e) {
+            giveUp(attempt);
+            throw e;
+        } catch (ExecutionException e) {
+            throw reason(e);
+        }
+    }
+
+    HeldLock acquireUninterruptibly(LockRequest request) {
+        try {
+            return start(mine(request)).join();
+        } catch (CompletionException e) {
+            throw reason(e);
+        }
     }
 
     /** Empty if another owner holds the lock. */
@@ -135,31 +161,93 @@ public final class LockClient implements AutoCloseable {
 
     /** Fails with {@link LockFailedException}. Cancelling the future leaves the queue. */
     public CompletableFuture<HeldLock> acquireAsync(LockRequest request) {
-        String label = request.owner() == null ? "task-" + owners.incrementAndGet() : request.owner();
-        CompletableFuture<HeldLock> result = new CompletableFuture<>();
-        session().whenComplete((session, failure) -> {
-            if (session == null) {
-                result.completeExceptionally(reason(failure));
-            } else {
-                new Acquisition(session, request, LockOwner.self(label), result).start();
-            }
-        });
-        return result;
+        CompletableFuture<HeldLock> attempt = start(request);
+        return handOver(attempt, attempt);
     }
 
     /** Empty if the lock was not free within the timeout of the request. Without one, it does not wait. */
     public CompletableFuture<Optional<HeldLock>> tryAcquireAsync(LockRequest request) {
-        LockRequest bounded = request.timeout() == null ? request.within(Duration.ZERO) : request;
-        return acquireAsync(bounded).handle((held, failure) -> {
-            if (held != null) {
-                return Optional.of(held);
+        CompletableFuture<HeldLock> attempt =
+                start(request.timeout() == null ? request.within(Duration.ZERO) : request);
+        CompletableFuture<Optional<HeldLock>> optional = attempt.thenApply(Optional::of)
+                .exceptionally(failure -> {
+                    LockFailedException reason = reason(failure);
+                    if (reason.code() == ErrorCode.LOCK_BUSY) {
+                        return Optional.empty();
+                    }
+                    throw reason;
+                });
+        return handOver(attempt, optional);
+    }
+
+    /** The result is completed by the client's own threads, so users must not attach callbacks to it. */
+    private CompletableFuture<HeldLock> start(LockRequest request) {
+        LockOwner owner = LockOwner.self(request.owner() == null ? newOwner() : request.owner());
+        CompletableFuture<HeldLock> result = new CompletableFuture<>();
+        attempt(request, owner, cluster.runtime().clock().monotonicNanos(), result, true);
+        children.add(
+                () -> {
+                    result.completeExceptionally(closedFailure());
+                    return CompletableFuture.completedFuture(null);
+                },
+                result);
+        return result;
+    }
+
+    private void attempt(
+            LockRequest request, LockOwner owner, long began, CompletableFuture<HeldLock> result, boolean first) {
+        LockSession session = session();
+        if (session == null) {
+            result.completeExceptionally(closedFailure());
+            return;
+        }
+        Acquisition acquisition = new Acquisition(session, request, owner, began);
+        CompletableFuture<HeldLock> attempt = acquisition.start();
+        CompletableFuture<?> unusedResult = Futures.cancelling(attempt, result);
+        CompletableFuture<?> unused = attempt.whenComplete((held, failure) -> {
+            if (first && acquisition.missedSession()) {
+                attempt(request, owner, began, result, false);
+            } else if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(held)) {
+                giveUp(attempt);
             }
-            Throwable reason = reason(failure);
-            if (reason instanceof LockFailedException e && e.code() == ErrorCode.LOCK_BUSY) {
-                return Optional.empty();
-            }
-            throw new CompletionException(reason);
         });
+    }
+
+    /**
+     * The future for a user. Whatever ends it before {@code value} does, such as a cancellation or {@code orTimeout},
+     * gives {@code attempt} up.
+     */
+    private <T> CompletableFuture<T> handOver(CompletableFuture<HeldLock> attempt, CompletableFuture<T> value) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = value.whenCompleteAsync(
+                (found, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(reason(failure));
+                    } else if (!result.complete(found)) {
+                        giveUp(attempt);
+                    }
+                },
+                context::deliver);
+        return Futures.cancelling(attempt, result);
+    }
+
+    /** A lock that was granted at this moment has no holder, and would be renewed for ever. */
+    private static void giveUp(CompletableFuture<HeldLock> attempt) {
+        attempt.cancel(false);
+        CompletableFuture<?> unused = attempt.thenCompose(HeldLock::releaseAsync);
+    }
+
+    private static LockFailedException reason(Throwable failure) {
+        Throwable cause = Futures.cause(failure);
+        return cause instanceof LockFailedException known
+                ? known
+                : new LockFailedException(ErrorCode.INTERNAL, cause.toString());
+    }
+
+    private static LockFailedException closedFailure() {
+        return new LockFailedException(ErrorCode.SESSION_UNKNOWN, "the lock client is closed");
     }
 
     /**
@@ -167,7 +255,7 @@ public final class LockClient implements AutoCloseable {
      * Lock#unlock} throws {@link IllegalMonitorStateException}.
      */
     public Lock asLock(String name) {
-        return new ThreadLock(this, name);
+        return new ThreadLock(this, name, threadHolds);
     }
 
     /** One page of locks, holders and waiters. Linearizable. */
@@ -177,178 +265,74 @@ public final class LockClient implements AutoCloseable {
                         bytes -> cluster.query(bytes, options.timeout()))
                 .service(LockProvider.NAME);
         // A read has no effect, so without an answer it counts as not executed.
-        return link.query(LockMessages.encode(query))
-                .thenApply(outcome -> LockSession.read(outcome, LockMessages::decodePage, ErrorCode.NO_QUORUM));
+        return Futures.map(
+                link.query(LockMessages.encode(query)),
+                outcome -> LockSession.read(outcome, LockMessages::decodePage, ErrorCode.NO_QUORUM));
     }
 
     /** The id of the session that holds the locks, as other tools show it. */
     public CompletableFuture<Bytes> sessionId() {
-        return session().thenApply(session -> session.session().id());
+        LockSession session = session();
+        if (session == null) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
+        return Futures.map(context.awaitOpen(session.session(), options.timeout()), ClientSession::id);
     }
 
-    /** Releases all locks by closing the session. Waits one second at most. */
+    /** Whether this client or its cluster client was closed. */
+    public synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /**
+     * Ends the elections, reports held locks as lost, and releases them by closing the session. Waits 1.5 seconds at
+     * most, also in an interrupted thread.
+     */
     @Override
     public void close() {
-        CompletableFuture<LockSession> last;
-        synchronized (this) {
-            closed = true;
-            last = opening;
-        }
-        if (last != null) {
-            // A session that is still opening is closed as soon as it is open.
-            CompletableFuture<Void> ended = last.thenCompose(session -> {
-                session.lost("closed");
-                return session.session().close(CLOSE_TIMEOUT);
-            });
-            try {
-                ended.get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException e) {
-                // A session that could not be closed expires.
-                return;
-            }
-        }
+        Futures.await(stop(false), CLOSE_TIMEOUT);
     }
 
-    private synchronized CompletableFuture<LockSession> session() {
+    /** {@code withClient}: the cluster client closes too, and ends idle sessions by its own rules. */
+    private CompletableFuture<Void> stop(boolean withClient) {
+        LockSession last;
+        synchronized (this) {
+            if (closed) {
+                return ended;
+            }
+            closed = true;
+            last = holding;
+        }
+        CompletableFuture<Void> stopped = children.run();
+        if (last == null) {
+            Futures.whenDone(stopped, () -> ended.complete(null));
+            return ended;
+        }
+        boolean idle = withClient && !last.holdsLocks();
+        last.afterGrace(CompletableFuture.allOf(stopped, last.end()), () -> {
+            if (idle) {
+                ended.complete(null);
+            } else {
+                Futures.whenDone(last.session().close(options.session()), () -> ended.complete(null));
+            }
+        });
+        return ended;
+    }
+
+    /** Null after {@link #close}. */
+    private synchronized @Nullable LockSession session() {
         if (closed) {
-            return CompletableFuture.failedFuture(
-                    new LockFailedException(ErrorCode.SESSION_UNKNOWN, "the lock client is closed"));
+            return null;
         }
-        CompletableFuture<LockSession> known = opening;
-        boolean usable = known != null
-                && !known.isCompletedExceptionally()
-                && (holding == null || !holding.ended() || !known.isDone());
-        if (known != null && usable) {
-            return known;
+        if (holding == null || holding.ended()) {
+            holding = new LockSession(cluster, options);
         }
-        LockSession fresh = new LockSession(this);
-        holding = fresh;
-        CompletableFuture<LockSession> next = cluster.openSession(options.session(), options.timeout(), fresh)
-                .thenApply(session -> {
-                    fresh.opened(session);
-                    return fresh;
-                });
-        opening = next;
-        return next;
+        return holding;
     }
 
     private static LockRequest mine(LockRequest request) {
         return request.owner() != null
                 ? request
                 : request.as("thread-" + Thread.currentThread().getId());
-    }
-
-    private static HeldLock await(CompletableFuture<HeldLock> future) throws InterruptedException {
-        try {
-            return future.get();
-        } catch (InterruptedException e) {
-            if (!future.cancel(false)) {
-                // It was granted at the moment of the interrupt. Without a holder it would be renewed for ever.
-                CompletableFuture<?> unused = future.thenCompose(HeldLock::releaseAsync);
-            }
-            throw e;
-        } catch (CancellationException e) {
-            throw new LockFailedException(ErrorCode.LOCK_BUSY, "cancelled");
-        } catch (ExecutionException e) {
-            Throwable reason = reason(e);
-            if (reason instanceof LockFailedException failed) {
-                throw failed;
-            }
-            throw new LockFailedException(ErrorCode.INTERNAL, String.valueOf(reason));
-        }
-    }
-
-    private static Throwable reason(@Nullable Throwable failure) {
-        Throwable at = failure;
-        while ((at instanceof CompletionException || at instanceof ExecutionException) && at.getCause() != null) {
-            at = at.getCause();
-        }
-        if (at instanceof ClientException e) {
-            // Opening the session has failed, so the command was not sent.
-            ErrorCode code = e.code() == ErrorCode.TIMEOUT ? ErrorCode.NO_QUORUM : e.code();
-            return new LockFailedException(code, String.valueOf(e.getMessage()));
-        }
-        return at == null ? new LockFailedException(ErrorCode.INTERNAL, "no reason") : at;
-    }
-
-    static final class ThreadLock implements Lock {
-        private final LockClient client;
-        private final String name;
-        /** What the thread holds, the last acquisition first. */
-        private final ThreadLocal<Deque<HeldLock>> mine = ThreadLocal.withInitial(ArrayDeque::new);
-
-        ThreadLock(LockClient client, String name) {
-            this.client = client;
-            this.name = name;
-        }
-
-        @Override
-        public void lock() {
-            boolean interrupted = false;
-            try {
-                while (true) {
-                    try {
-                        lockInterruptibly();
-                        return;
-                    } catch (InterruptedException e) {
-                        interrupted = true;
-                    }
-                }
-            } finally {
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            }
-        }
-
-        @Override
-        public void lockInterruptibly() throws InterruptedException {
-            mine.get().push(client.acquireInterruptibly(LockRequest.exclusive(name)));
-        }
-
-        @Override
-        public boolean tryLock() {
-            return client.tryAcquire(name).map(this::keep).orElse(false);
-        }
-
-        @Override
-        public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-            try {
-                Duration timeout = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
-                return keep(
-                        client.acquireInterruptibly(LockRequest.exclusive(name).within(timeout)));
-            } catch (LockFailedException e) {
-                if (e.code() == ErrorCode.LOCK_BUSY) {
-                    return false;
-                }
-                throw e;
-            }
-        }
-
-        private boolean keep(HeldLock held) {
-            mine.get().push(held);
-            return true;
-        }
-
-        @Override
-        public void unlock() {
-            HeldLock held = mine.get().poll();
-            if (held == null) {
-                throw new IllegalMonitorStateException("this thread does not hold " + name);
-            }
-            if (mine.get().isEmpty()) {
-                mine.remove();
-            }
-            if (!held.release()) {
-                throw new IllegalMonitorStateException(name + " was lost before it was unlocked");
-            }
-        }
-
-        @Override
-        public Condition newCondition() {
-            throw new UnsupportedOperationException("a lock of a cluster has no conditions");
-        }
     }
 }

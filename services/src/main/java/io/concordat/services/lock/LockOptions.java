@@ -1,6 +1,7 @@
 package io.concordat.services.lock;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * How a client renews its locks.
@@ -9,7 +10,7 @@ import java.time.Duration;
  * @param renewalPeriod between renewals; well below {@code ttl}, so that some may fail
  * @param retryCount attempts after a renewal has failed, before the next period
  * @param retryDelay before each of them
- * @param timeout for each command, waiting for a lock not counted
+ * @param timeout for each command, but for an acquisition that has a positive timeout of its own
  * @param drift by how much this machine's monotonic clock and a leader's may differ, as a fraction; leases are taken to
  *     be shorter by it
  */
@@ -26,7 +27,7 @@ public record LockOptions(
         if (renewalPeriod.compareTo(ttl) >= 0) {
             throw new IllegalArgumentException("renewed every " + renewalPeriod + ", a hold of " + ttl + " is lost");
         }
-        if (retryCount < 0 || retryDelay.isNegative() || timeout.isNegative() || drift < 0 || drift > 0.5) {
+        if (retryCount < 0 || retryDelay.isNegative() || timeout.isNegative() || !(drift >= 0 && drift <= 0.5)) {
             throw new IllegalArgumentException("retries, timeout and drift (at most 0.5) must not be negative");
         }
     }
@@ -46,7 +47,7 @@ public record LockOptions(
 
     /** The session timeout. It is at least twice {@code ttl}, so that a session does not end before its holds. */
     Duration session() {
-        Duration twice = ttl.multipliedBy(2);
+        Duration twice = Duration.ofNanos(TimeUnit.NANOSECONDS.convert(ttl)).multipliedBy(2);
         return twice.compareTo(MIN_SESSION) > 0 ? twice : MIN_SESSION;
     }
 }

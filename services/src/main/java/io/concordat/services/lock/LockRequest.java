@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A lock to acquire.
  *
  * @param name UTF-8, 1 byte to limits.nameBytes
- * @param timeout how long to wait in the queue; zero: not at all; null: without a limit
+ * @param timeout how long to wait for the cluster and in the queue; zero: not in the queue; null: in the queue without
+ *     a limit
  * @param owner a part of the session. It may take its locks again, and deadlocks are between owners. Null: the
  *     calling thread in blocking calls, a new owner in the others
  */

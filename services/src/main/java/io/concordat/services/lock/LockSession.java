@@ -4,12 +4,16 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientSession;
+import io.concordat.client.ClusterClient;
+import io.concordat.client.ServiceContext;
+import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.Services;
-import io.concordat.services.lock.HeldLock.Lease;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockEvent;
 import io.concordat.services.lock.LockMessages.LockOwner;
@@ -19,8 +23,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a lock client with its leases and waiting acquisitions. Thread-safe. */
@@ -30,74 +35,87 @@ final class LockSession implements ClientSession.Listener {
 
     private static final Bytes PREFIX = Services.prefix(LockProvider.NAME);
 
-    private final LockClient client;
+    /** How long listeners may take to stop their work before a lost lock is handed on. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
+    private final ServiceContext context;
+    private final Clock clock;
+    private final LockOptions options;
     private final ClusterTimeEstimate time;
     private final Map<Holding, Lease> leases = new LinkedHashMap<>();
-    private final Map<Long, Acquisition> waiting = new LinkedHashMap<>();
+    private final Map<Long, Consumer<LockEvent>> waiting = new LinkedHashMap<>();
     /** Events that came before the reply with their ticket. */
     private final Map<Long, LockEvent> early = new LinkedHashMap<>();
 
     private final AtomicLong acquisitions = new AtomicLong();
 
-    private @Nullable ClientSession session;
+    private final ClientSession session;
     private long lastAnswered = Long.MIN_VALUE;
     private volatile boolean ended;
 
     record Holding(Bytes name, Bytes label) {}
 
-    /** {@code sent}: the local time before the command was sent. */
-    record Answered(LockReply reply, long sent) {}
-
-    LockSession(LockClient client) {
-        this.client = client;
-        this.time = new ClusterTimeEstimate(client.options().drift(), client.surplusNanos());
+    LockSession(ClusterClient cluster, LockOptions options) {
+        this.context = ServiceContext.of(cluster);
+        this.clock = cluster.runtime().clock();
+        this.options = options;
+        this.time = new ClusterTimeEstimate(options.drift(), cluster.surplusNanos());
+        this.session = context.startSession(options.session(), this);
     }
 
-    synchronized void opened(ClientSession as) {
-        session = as;
+    ClientSession session() {
+        return session;
     }
 
-    synchronized ClientSession session() {
-        ClientSession open = session;
-        if (open == null) {
-            throw new IllegalStateException("the session is not open yet");
-        }
-        return open;
+    ServiceContext context() {
+        return context;
     }
 
     boolean ended() {
-        return ended;
+        return ended || !session.usable();
+    }
+
+    synchronized boolean holdsLocks() {
+        return !leases.isEmpty();
+    }
+
+    long nextAcquisition() {
+        return acquisitions.incrementAndGet();
     }
 
     LockOptions options() {
-        return client.options();
+        return options;
     }
 
     long now() {
-        return client.clock().monotonicNanos();
+        return clock.monotonicNanos();
     }
 
     Loop.Timer after(Duration delay, Runnable task) {
-        return afterNanos(delay.toNanos(), task);
+        return afterNanos(Durations.nanos(delay), task);
     }
 
     Loop.Timer afterNanos(long delay, Runnable task) {
-        return client.loop().schedule(delay, task);
+        return context.schedule(delay, task);
     }
 
     /** Fails with {@link LockFailedException} if the command was not executed, or may not have been. */
-    CompletableFuture<Answered> send(LockCommand command, Duration timeout) {
+    CompletableFuture<LockReply> send(LockCommand command, Duration timeout) {
+        return send(command, timeout, timeout);
+    }
+
+    /** {@code inOutage}: as in {@link ServiceContext#submit}. Cancelling drops a command that is not sent yet. */
+    CompletableFuture<LockReply> send(LockCommand command, Duration timeout, Duration inOutage) {
         long sent = now();
-        ClientSession open = session();
-        ServiceLink way = ServiceLink.of(bytes -> open.submit(bytes, timeout), bytes -> open.submit(bytes, timeout))
-                .service(LockProvider.NAME);
-        return way.submit(LockMessages.encode(command, Bytes.EMPTY)).thenApply(outcome -> {
+        Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> context.submit(session, bytes, timeout, inOutage);
+        ServiceLink way = ServiceLink.of(submit, submit).service(LockProvider.NAME);
+        return Futures.map(way.submit(LockMessages.encode(command, Bytes.EMPTY)), outcome -> {
             LockReply reply = read(outcome, LockMessages::decodeReply, ErrorCode.TIMEOUT);
             synchronized (this) {
                 time.sample(sent, reply.clusterNanos());
                 lastAnswered = Math.max(lastAnswered, sent);
             }
-            return new Answered(reply, sent);
+            return reply;
         });
     }
 
@@ -153,20 +171,43 @@ final class LockSession implements ClientSession.Listener {
     }
 
     void lost(Lease lease) {
-        remove(lease);
-        if (lease.markLost() && !ended) {
-            lease.releaseCommands().forEach(this::quietly);
-        }
+        CompletableFuture<Void> unused = report(lease);
     }
 
-    /** Sends a command without waiting. If it is lost, the session or the hold ends at its deadline. */
+    /** Completes when the listeners have returned. */
+    private CompletableFuture<Void> report(Lease lease) {
+        remove(lease);
+        List<Runnable> listeners = lease.markLost();
+        if (listeners == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> reported = Futures.all(listeners.stream()
+                .map(listener -> CompletableFuture.runAsync(() -> lease.call(listener), context::deliver))
+                .toList());
+        afterGrace(reported, () -> lease.releaseCommands().forEach(this::quietly));
+        return reported;
+    }
+
+    /** Runs {@code then} when {@code stopped} completes, or after a short time if the code of a user blocks. */
+    void afterGrace(CompletableFuture<Void> stopped, Runnable then) {
+        CompletableFuture<Void> bounded = stopped.copy();
+        Loop.Timer timer = after(GRACE, () -> bounded.complete(null));
+        Futures.whenDone(bounded, () -> {
+            timer.cancel();
+            then.run();
+        });
+    }
+
+    /** Sends a command that undoes something, for as long as the session lasts, without waiting. */
     void quietly(LockCommand command) {
-        send(command, options().session()).exceptionally(failure -> new Answered(new LockReply.Seen(0), 0));
+        if (!ended) {
+            CompletableFuture<?> unused = send(command, Durations.LONGEST);
+        }
     }
 
     /** Returns the event of {@code ticket} if it is there. Otherwise {@code acquisition} will receive it. */
     @Nullable
-    synchronized LockEvent await(long ticket, Acquisition acquisition) {
+    synchronized LockEvent await(long ticket, Consumer<LockEvent> acquisition) {
         LockEvent event = early.remove(ticket);
         if (event == null && ended) {
             return new LockEvent.GaveUp(ticket, 0, LockEvent.Why.OWNER_GONE);
@@ -204,7 +245,7 @@ final class LockSession implements ClientSession.Listener {
         }
         long ticket =
                 decoded instanceof LockEvent.Granted granted ? granted.ticket() : ((LockEvent.GaveUp) decoded).ticket();
-        Acquisition acquisition;
+        Consumer<LockEvent> acquisition;
         synchronized (this) {
             acquisition = waiting.remove(ticket);
             if (acquisition == null) {
@@ -215,239 +256,27 @@ final class LockSession implements ClientSession.Listener {
             }
         }
         if (acquisition != null) {
-            acquisition.received(decoded);
+            acquisition.accept(decoded);
         }
     }
 
     @Override
     public void lost(String code) {
+        CompletableFuture<Void> unused = end();
+    }
+
+    /** Loses all locks and ends all waits. Completes when the listeners have returned. */
+    CompletableFuture<Void> end() {
         List<Lease> held;
-        List<Acquisition> waited;
+        Map<Long, Consumer<LockEvent>> waited;
         synchronized (this) {
             ended = true;
             held = List.copyOf(leases.values());
-            waited = List.copyOf(waiting.values());
+            waited = new LinkedHashMap<>(waiting);
             waiting.clear();
         }
-        held.forEach(this::lost);
-        waited.forEach(acquisition -> acquisition.sessionLost(code));
-    }
-
-    /**
-     * Converts a deadline in cluster time to a time of the local monotonic clock that is certainly before it.
-     *
-     * <p>Cluster time is not faster than real time. If a command was sent at s and executed at cluster time c, cluster
-     * time d is not before s + (d - c), minus the drift of the clocks. With PBFT, a Byzantine primary can gain a fixed
-     * surplus once, which is subtracted too. The latest of all these bounds counts.
-     */
-    static final class ClusterTimeEstimate {
-        private final double pace;
-        private final long surplus;
-        private double best = Double.NEGATIVE_INFINITY;
-        private long origin;
-        private boolean known;
-
-        ClusterTimeEstimate(double drift, long surplusNanos) {
-            this.pace = 1 - drift;
-            this.surplus = surplusNanos;
-        }
-
-        void sample(long sentNanos, long clusterNanos) {
-            if (!known) {
-                origin = sentNanos;
-                known = true;
-            }
-            best = Math.max(best, (sentNanos - origin) - clusterNanos * pace);
-        }
-
-        /** {@link Long#MIN_VALUE} before the first sample. */
-        long before(long clusterDeadline) {
-            return known ? origin + (long) Math.floor(best + clusterDeadline * pace) - surplus : Long.MIN_VALUE;
-        }
-
-        /** The least local time in which {@code nanos} of cluster time pass. */
-        long shortened(long nanos) {
-            return (long) (nanos * pace) - surplus;
-        }
-    }
-
-    /** One attempt to acquire a lock. An acquisition that is cancelled, or whose outcome is unknown, is undone. */
-    static final class Acquisition {
-        /** How long the answer to a cancelled wait may take. */
-        private static final Duration CANCEL_TIMEOUT = Duration.ofMillis(500);
-
-        private static final String ENDED = "the owner's session has ended";
-
-        private final LockSession session;
-        private final LockRequest request;
-        private final LockOwner owner;
-        private final long number;
-        private final CompletableFuture<HeldLock> result;
-        private long began;
-        private long ticket;
-        private boolean withdrawn;
-        private Loop.@Nullable Timer timeout;
-
-        /** {@code result}: cancelling it leaves the queue. */
-        Acquisition(LockSession session, LockRequest request, LockOwner owner, CompletableFuture<HeldLock> result) {
-            this.session = session;
-            this.request = request;
-            this.owner = owner;
-            this.number = session.acquisitions.incrementAndGet();
-            this.result = result;
-        }
-
-        void start() {
-            began = session.now();
-            Duration wait = request.timeout();
-            LockCommand.Acquire command = new LockCommand.Acquire(
-                    request.key(),
-                    owner,
-                    request.need(),
-                    session.options().ttl().toNanos(),
-                    wait == null ? LockCommand.FOR_EVER : nanos(wait),
-                    number);
-            session.send(command, session.options().timeout()).whenComplete((answer, failure) -> {
-                if (failure != null) {
-                    notSent(failure instanceof CompletionException ? failure.getCause() : failure);
-                } else {
-                    answered(answer);
-                }
-            });
-            result.whenComplete((held, failure) -> {
-                if (result.isCancelled()) {
-                    withdraw();
-                }
-            });
-        }
-
-        private static long nanos(Duration wait) {
-            return wait.compareTo(Duration.ofNanos(LockCommand.LONGEST)) < 0 ? wait.toNanos() : LockCommand.LONGEST;
-        }
-
-        private void notSent(@Nullable Throwable failure) {
-            if (failure instanceof LockFailedException e && e.code().outcome() == ErrorCode.Outcome.UNKNOWN) {
-                session.quietly(new LockCommand.Abandon(request.key(), owner, number));
-            }
-            fail(failure == null ? new LockFailedException(ErrorCode.INTERNAL, "no answer") : failure);
-        }
-
-        private void answered(LockSession.Answered answer) {
-            LockReply reply = answer.reply();
-            if (reply instanceof LockReply.Held held) {
-                granted(held.fence(), held.holds(), session.safe(held.deadline()));
-            } else if (reply instanceof LockReply.Deadlock deadlock) {
-                fail(new LockFailedException(deadlock.cycle()));
-            } else if (reply instanceof LockReply.Refused refused) {
-                fail(new LockFailedException(refused.code(), refused.code().meaning() + " (" + request.name() + ")"));
-            } else if (reply instanceof LockReply.Queued queued) {
-                queued(queued.ticket());
-            } else {
-                fail(new LockFailedException(ErrorCode.INTERNAL, "an acquisition was answered by " + reply));
-            }
-        }
-
-        private void queued(long number) {
-            ticket = number;
-            LockEvent early = session.await(number, this);
-            if (early != null) {
-                received(early);
-                return;
-            }
-            Duration wait = request.timeout();
-            if (result.isDone()) {
-                withdraw();
-            } else if (wait != null) {
-                long left = nanos(wait) - (session.now() - began);
-                timeout = session.afterNanos(Math.max(0, left), this::timedOut);
-            }
-        }
-
-        private void timedOut() {
-            if (!result.isDone()) {
-                withdraw();
-                session.after(
-                        CANCEL_TIMEOUT, () -> fail(new LockFailedException(ErrorCode.LOCK_BUSY, "no answer in time")));
-            }
-        }
-
-        private void withdraw() {
-            if (withdrawn || ticket == 0) {
-                return;
-            }
-            withdrawn = true;
-            session.send(
-                            new LockCommand.Cancel(request.key(), ticket),
-                            session.options().session())
-                    .whenComplete((answer, failure) -> {
-                        if (failure == null && answer.reply() instanceof LockReply.Released) {
-                            session.awaitNoMore(ticket);
-                            busy();
-                        }
-                    });
-        }
-
-        private void busy() {
-            fail(new LockFailedException(
-                    ErrorCode.LOCK_BUSY, request.name() + " was not free within " + request.timeout()));
-        }
-
-        void received(LockEvent event) {
-            Loop.Timer timer = timeout;
-            if (timer != null) {
-                timer.cancel();
-            }
-            if (event instanceof LockEvent.Granted granted) {
-                granted(granted.fence(), granted.holds(), session.safe(granted.deadline()));
-            } else if (event instanceof LockEvent.GaveUp gaveUp && gaveUp.why() == LockEvent.Why.OWNER_GONE) {
-                sessionLost(ENDED);
-            } else {
-                busy();
-            }
-        }
-
-        void sessionLost(String why) {
-            fail(new LockFailedException(ErrorCode.SESSION_UNKNOWN, why));
-        }
-
-        private void granted(long fence, int holds, long safeUntil) {
-            long half = session.options().ttl().toNanos() / 2;
-            if (safeUntil - session.now() > half) {
-                take(fence, holds, safeUntil);
-                return;
-            }
-            // The grant may be old, so that little of the lease is left. A renewal makes it certain.
-            session.send(
-                            new LockCommand.Renew(request.key(), owner, fence, 0),
-                            session.options().timeout())
-                    .whenComplete((answer, failure) -> {
-                        if (failure == null && answer.reply() instanceof LockReply.Held held) {
-                            take(fence, holds, session.safe(held.deadline()));
-                            return;
-                        }
-                        session.quietly(new LockCommand.Release(request.key(), owner, fence, number));
-                        fail(new LockFailedException(
-                                ErrorCode.LOCK_LOST, request.name() + " was lost before it was taken"));
-                    });
-        }
-
-        private void take(long fence, int holds, long safeUntil) {
-            Lease lease;
-            do {
-                lease = session.lease(request.key(), owner, fence);
-                if (lease == null) {
-                    sessionLost(ENDED);
-                    return;
-                }
-            } while (!lease.acquired(number, safeUntil));
-            HeldLock held = new HeldLock(lease, number, holds);
-            if (!result.complete(held)) {
-                held.releaseAsync();
-            }
-        }
-
-        private void fail(Throwable failure) {
-            result.completeExceptionally(failure);
-        }
+        waited.forEach(
+                (ticket, acquisition) -> acquisition.accept(new LockEvent.GaveUp(ticket, 0, LockEvent.Why.OWNER_GONE)));
+        return Futures.all(held.stream().map(this::report).toList());
     }
 }

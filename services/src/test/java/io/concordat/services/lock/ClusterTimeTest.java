@@ -2,7 +2,6 @@ package io.concordat.services.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.services.lock.LockSession.ClusterTimeEstimate;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

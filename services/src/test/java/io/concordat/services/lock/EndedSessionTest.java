@@ -8,13 +8,10 @@ import io.concordat.client.ClusterClient;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.ThreadRuntime;
-import io.concordat.services.lock.HeldLock.Lease;
 import io.concordat.services.lock.LockMessages.LockEvent;
 import io.concordat.services.lock.LockMessages.LockOwner;
-import io.concordat.services.lock.LockSession.Acquisition;
 import io.concordat.transport.Transport.ClientDialer;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +32,7 @@ class EndedSessionTest {
             Limits.DEFAULTS,
             ClientSetup.Timeouts.DEFAULTS,
             ReplyRule.LEADER));
-    private final LockSession session = new LockSession(new LockClient(cluster, LockOptions.DEFAULTS));
+    private final LockSession session = new LockSession(cluster, LockOptions.DEFAULTS);
 
     @AfterEach
     void close() {
@@ -45,9 +42,7 @@ class EndedSessionTest {
     @Test
     void noAcquisitionBeginsToWaitForAnEvent() {
         session.lost("SESSION_UNKNOWN");
-        assertThat(session.await(
-                        7, new Acquisition(session, LockRequest.exclusive("a"), OWNER, new CompletableFuture<>())))
-                .isEqualTo(new LockEvent.GaveUp(7, 0, LockEvent.Why.OWNER_GONE));
+        assertThat(session.await(7, event -> {})).isEqualTo(new LockEvent.GaveUp(7, 0, LockEvent.Why.OWNER_GONE));
     }
 
     @Test

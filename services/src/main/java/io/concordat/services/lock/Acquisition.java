@@ -1,0 +1,192 @@
+package io.concordat.services.lock;
+
+import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.Futures;
+import io.concordat.error.ErrorCode;
+import io.concordat.services.internal.NameLimit;
+import io.concordat.services.lock.LockMessages.LockCommand;
+import io.concordat.services.lock.LockMessages.LockEvent;
+import io.concordat.services.lock.LockMessages.LockLimits;
+import io.concordat.services.lock.LockMessages.LockOwner;
+import io.concordat.services.lock.LockMessages.LockReply;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One attempt to acquire a lock. An attempt that is cancelled, or whose outcome is unknown, is undone. Its future is
+ * completed by timers and by the session's events, so users must not see it. Thread-safe.
+ */
+final class Acquisition {
+    /** The time that a running cluster gets for its answer. Without it, a short timeout would miss a free lock. */
+    private static final long ANSWER_NANOS = 750_000_000;
+
+    private final LockSession session;
+    private final LockRequest request;
+    private final LockOwner owner;
+    private final long number;
+    private final long began;
+    /** Nanoseconds from {@link #began}, or FOR_EVER. */
+    private final long wait;
+
+    private final CompletableFuture<HeldLock> result = new CompletableFuture<>();
+    private volatile boolean refused;
+
+    /** {@code began}: when the caller has asked, by the session's clock. */
+    Acquisition(LockSession session, LockRequest request, LockOwner owner, long began) {
+        this.session = session;
+        this.request = request;
+        this.owner = owner;
+        this.began = began;
+        this.number = session.nextAcquisition();
+        Duration timeout = request.timeout();
+        this.wait = timeout == null ? LockCommand.FOR_EVER : Math.min(Durations.nanos(timeout), LockCommand.LONGEST);
+    }
+
+    /** Whether the session had ended before the command arrived, so that a new session may try again. */
+    boolean missedSession() {
+        return refused && session.ended();
+    }
+
+    /** Cancelling the result leaves the queue. */
+    CompletableFuture<HeldLock> start() {
+        LockCommand command = new LockCommand.Acquire(
+                request.key(), owner, request.need(), session.options().ttl().toNanos(), wait, number);
+        Duration timeout = timeToAnswer();
+        CompletableFuture<LockReply> sent = session.send(command, timeout, wait > 0 ? left(wait) : timeout);
+        CompletableFuture<?> unused = sent.whenComplete((reply, failure) -> {
+            if (failure == null) {
+                answered(reply);
+            } else {
+                unanswered(Futures.cause(failure));
+            }
+        });
+        return Futures.cancelling(sent, result);
+    }
+
+    private Duration timeToAnswer() {
+        return left(
+                wait > 0
+                        ? Math.max(wait, ANSWER_NANOS)
+                        : Durations.nanos(session.options().timeout()));
+    }
+
+    private Duration left(long nanos) {
+        return Duration.ofNanos(nanos - (session.now() - began));
+    }
+
+    private void unanswered(Throwable failure) {
+        if (failure instanceof LockFailedException e && e.code().outcome() == ErrorCode.Outcome.REFUSED) {
+            refused = e.code() == ErrorCode.SESSION_UNKNOWN;
+        } else {
+            session.quietly(new LockCommand.Abandon(request.key(), owner, number));
+        }
+        result.completeExceptionally(failure);
+    }
+
+    private void answered(LockReply reply) {
+        if (reply instanceof LockReply.Held held) {
+            granted(held.fence(), held.holds(), session.safe(held.deadline()));
+        } else if (reply instanceof LockReply.Deadlock deadlock) {
+            result.completeExceptionally(new LockFailedException(deadlock.cycle()));
+        } else if (reply instanceof LockReply.Refused no) {
+            fail(no.code(), explain(no.code()));
+        } else if (reply instanceof LockReply.Queued queued) {
+            queued(queued.ticket());
+        } else {
+            fail(ErrorCode.INTERNAL, "an acquisition was answered by " + reply);
+        }
+    }
+
+    private String explain(ErrorCode code) {
+        int longest = LockLimits.DEFAULTS.labelBytes();
+        if (code == ErrorCode.MALFORMED && owner.label().length() > longest) {
+            return "an owner has at most " + longest + " bytes, not "
+                    + owner.label().length();
+        }
+        NameLimit names = new NameLimit(session.context().limits().nameBytes());
+        return names.explain(code, request.key()) + (names.allows(request.key()) ? " (" + request.name() + ")" : "");
+    }
+
+    private void queued(long ticket) {
+        CompletableFuture<LockEvent> event = new CompletableFuture<>();
+        CompletableFuture<?> unused = event.thenAccept(this::received);
+        LockEvent early = session.await(ticket, event::complete);
+        if (early != null) {
+            event.complete(early);
+            return;
+        }
+        Futures.whenDone(result, () -> {
+            if (!event.isDone()) {
+                withdraw(ticket);
+            }
+        });
+        if (wait > 0) {
+            Futures.whenDone(result, session.after(left(wait), this::busy)::cancel);
+        }
+    }
+
+    /** If the lock was granted meanwhile, its event still arrives and releases it. */
+    private void withdraw(long ticket) {
+        CompletableFuture<?> unused = session.send(new LockCommand.Cancel(request.key(), ticket), Durations.LONGEST)
+                .thenAccept(reply -> {
+                    if (reply instanceof LockReply.Released) {
+                        session.awaitNoMore(ticket);
+                    }
+                });
+    }
+
+    private void received(LockEvent event) {
+        if (event instanceof LockEvent.Granted granted) {
+            granted(granted.fence(), granted.holds(), session.safe(granted.deadline()));
+        } else if (event instanceof LockEvent.GaveUp gaveUp && gaveUp.why() == LockEvent.Why.OWNER_GONE) {
+            sessionLost();
+        } else {
+            busy();
+        }
+    }
+
+    private void granted(long fence, int holds, long safeUntil) {
+        if (safeUntil - session.now() > session.options().ttl().toNanos() / 2) {
+            take(fence, holds, safeUntil);
+            return;
+        }
+        // The grant may be old, so that little of the lease is left. A renewal makes it certain.
+        Duration timeout = wait == LockCommand.FOR_EVER ? session.options().timeout() : timeToAnswer();
+        CompletableFuture<?> unused = session.send(new LockCommand.Renew(request.key(), owner, fence, 0), timeout)
+                .whenComplete((reply, failure) -> {
+                    if (reply instanceof LockReply.Held held) {
+                        take(fence, holds, session.safe(held.deadline()));
+                        return;
+                    }
+                    session.quietly(new LockCommand.Release(request.key(), owner, fence, number));
+                    fail(ErrorCode.LOCK_LOST, request.name() + " was lost before it was taken");
+                });
+    }
+
+    private void take(long fence, int holds, long safeUntil) {
+        Lease lease;
+        do {
+            lease = session.lease(request.key(), owner, fence);
+            if (lease == null) {
+                sessionLost();
+                return;
+            }
+        } while (!lease.acquired(number, safeUntil));
+        HeldLock held = new HeldLock(lease, number, holds);
+        if (!result.complete(held)) {
+            CompletableFuture<?> unused = held.releaseAsync();
+        }
+    }
+
+    private void busy() {
+        fail(ErrorCode.LOCK_BUSY, request.name() + " was not free within " + request.timeout());
+    }
+
+    private void sessionLost() {
+        fail(ErrorCode.SESSION_UNKNOWN, "the owner's session has ended");
+    }
+
+    private void fail(ErrorCode code, String message) {
+        result.completeExceptionally(new LockFailedException(code, message));
+    }
+}

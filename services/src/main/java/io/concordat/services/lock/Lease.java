@@ -1,0 +1,204 @@
+package io.concordat.services.lock;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.UserCode;
+import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.services.lock.LockMessages.LockCommand;
+import io.concordat.services.lock.LockMessages.LockOwner;
+import io.concordat.services.lock.LockMessages.LockReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The time until which a hold is safe, and its renewal. All acquisitions of one owner share it. */
+final class Lease {
+    private final LockSession session;
+    private final Bytes name;
+    private final LockOwner owner;
+    private final long fence;
+
+    /** The acquisitions that were granted and not released, each with its listeners. */
+    private final Map<Long, List<Runnable>> levels = new TreeMap<>();
+
+    private long safeUntil;
+    private boolean lost;
+    private boolean ended;
+    private Loop.@Nullable Timer watch;
+    private Loop.@Nullable Timer renewal;
+
+    Lease(LockSession session, Bytes name, LockOwner owner, long fence) {
+        this.session = session;
+        this.name = name;
+        this.owner = owner;
+        this.fence = fence;
+        this.safeUntil = session.now(); // a monotonic clock may be negative
+    }
+
+    Bytes name() {
+        return name;
+    }
+
+    long fence() {
+        return fence;
+    }
+
+    /** Returns false if this lease has ended, so that the acquisition needs a new one. */
+    synchronized boolean acquired(long acquisition, long until) {
+        if (ended) {
+            return false;
+        }
+        levels.put(acquisition, new ArrayList<>());
+        extended(until);
+        if (renewal == null) {
+            renewal = session.after(session.options().renewalPeriod(), () -> renew(0));
+        }
+        return true;
+    }
+
+    private synchronized void extended(long until) {
+        safeUntil = Math.max(safeUntil, until);
+        if (watch == null && !ended) {
+            watch = session.afterNanos(Math.max(0, safeUntil - session.now()), this::watch);
+        }
+    }
+
+    private void watch() {
+        synchronized (this) {
+            long left = safeUntil - session.now();
+            if (ended) {
+                return;
+            }
+            if (left > 0) {
+                watch = session.afterNanos(left, this::watch);
+                return;
+            }
+        }
+        session.lost(this);
+    }
+
+    synchronized long remainingNanos() {
+        return ended || session.ended() ? 0 : Math.max(0, safeUntil - session.now());
+    }
+
+    void onLost(long acquisition, Runnable listener) {
+        synchronized (this) {
+            if (!lost) {
+                List<Runnable> listeners = levels.get(acquisition);
+                if (listeners != null) {
+                    listeners.add(listener);
+                }
+                return;
+            }
+        }
+        call(listener);
+    }
+
+    void call(Runnable listener) {
+        UserCode.run("A listener for the loss of the lock " + name.toUtf8(), listener);
+    }
+
+    void revoke() {
+        session.lost(this);
+    }
+
+    /** Ends the lease as lost. Returns the listeners to call, or null if it had ended before. */
+    synchronized @Nullable List<Runnable> markLost() {
+        if (ended) {
+            return null;
+        }
+        lost = true;
+        end();
+        return levels.values().stream().flatMap(List::stream).toList();
+    }
+
+    private void end() {
+        ended = true;
+        if (watch != null) {
+            watch.cancel();
+        }
+        if (renewal != null) {
+            renewal.cancel();
+        }
+    }
+
+    private void renew(int failures) {
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+        }
+        CompletableFuture<?> unused = renewNow().whenComplete((held, failure) -> {
+            if (failure == null && !held) {
+                return;
+            }
+            LockOptions options = session.options();
+            boolean again = failure != null && failures < options.retryCount();
+            synchronized (this) {
+                if (!ended) {
+                    renewal = session.after(
+                            again ? options.retryDelay() : options.renewalPeriod(),
+                            () -> renew(again ? failures + 1 : 0));
+                }
+            }
+        });
+    }
+
+    /** Fails if the cluster gave no answer. */
+    CompletableFuture<Boolean> renewNow() {
+        LockCommand.Renew command = new LockCommand.Renew(name, owner, fence, 0);
+        return session.send(command, session.options().renewalPeriod()).thenApply(answer -> {
+            if (answer instanceof LockReply.Held held) {
+                extended(session.safe(held.deadline()));
+                return remainingNanos() > 0;
+            }
+            if (answer instanceof LockReply.Refused refused && refused.code() == ErrorCode.NOT_HELD) {
+                session.lost(this);
+                return false;
+            }
+            throw new LockFailedException(ErrorCode.INTERNAL, "a renewal was answered by " + answer);
+        });
+    }
+
+    CompletableFuture<Boolean> release(long acquisition) {
+        if (remainingNanos() == 0) {
+            // The holder may have seen the loss before the timer has. Its listeners must still run.
+            session.lost(this);
+        }
+        synchronized (this) {
+            if (ended) {
+                return CompletableFuture.completedFuture(false);
+            }
+            levels.remove(acquisition);
+            if (levels.isEmpty()) {
+                end();
+                session.remove(this);
+            }
+        }
+        LockCommand command = new LockCommand.Release(name, owner, fence, acquisition);
+        return session.send(command, session.options().timeout())
+                .whenComplete((answer, failure) -> {
+                    if (failure != null) {
+                        session.quietly(command);
+                    }
+                })
+                .thenApply(answer -> answer instanceof LockReply.Released);
+    }
+
+    /**
+     * The commands that release a lost lock, so that the next owner need not wait for the deadline. Each
+     * acquisition is named, because a later one of the same owner may have the same fence.
+     */
+    synchronized List<LockCommand> releaseCommands() {
+        return levels.keySet().stream()
+                .<LockCommand>map(level -> new LockCommand.Release(name, owner, fence, level))
+                .toList();
+    }
+
+    LockSession.Holding key() {
+        return new LockSession.Holding(name, owner.label());
+    }
+}
