@@ -59,7 +59,7 @@ final class CommandWindow {
     }
 
     boolean isEmpty() {
-        return base == next && queue.isEmpty();
+        return base == next && firstQueued() == null;
     }
 
     boolean hasUnsent() {

@@ -42,8 +42,8 @@ public final class Receipts {
         ProtocolFactory factory = Protocols.named(cluster.protocol());
         if (!factory.proofs().certifies()) {
             throw new IllegalStateException(
-                    "members of a " + cluster.protocol()
-                            + " group sign nothing that proves an execution; receipts need a cluster made with --protocol pbft");
+                    "members of a " + cluster.protocol() + " group sign nothing that proves an execution;"
+                            + " receipts need a cluster made with --protocol pbft");
         }
         this.group = group;
         this.timeout = timeout;

@@ -91,7 +91,8 @@ public final class HeldLock implements AutoCloseable {
     boolean release(boolean withoutAnswer) {
         Duration rest = Duration.ofNanos(lease.remainingNanos());
         CompletableFuture<Boolean> done = releaseAsync();
-        return Futures.await(done, rest) && !done.isCompletedExceptionally() ? done.join() : withoutAnswer;
+        boolean answered = Futures.await(done, rest) && !done.isCompletedExceptionally();
+        return answered ? done.join() : withoutAnswer;
     }
 
     /** Calls {@link #release} and ignores its result. */
