@@ -95,7 +95,9 @@ abstract class LockRun extends ClientCommand {
                 LockClient locks = new LockClient(connection.client(), options)) {
             Thread hook = new Thread(locks::close, "leave-the-queue");
             Runtime.getRuntime().addShutdownHook(hook);
-            HeldLock held = locks.acquire(new LockRequest(arguments.get(0), mode.need(), mode.wait, "run"));
+            // Reaching the cluster counts against --timeout, not against --wait.
+ClientOptions.awaitRead(locks.sessionId(), target.timeout());
+HeldLock held = locks.acquire(new LockRequest(arguments.get(0), mode.need(), mode.wait, "run"));
             ClientOptions.removeHook(hook);
             return child(command, held);
         } catch (IllegalArgumentException e) {

@@ -21,6 +21,7 @@ import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.ReceiptJson;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ import java.util.TreeSet;
  * another type, or different from what is signed.
  */
 final class ProofFile {
-    private static final String RECEIPT = "concordat-receipt/1";
+    
     private static final String EVIDENCE = "concordat-evidence/1";
     private static final long MAX_BYTES = 64 << 20;
     private static final int SIGNATURE_BYTES = 64;
@@ -84,7 +85,7 @@ final class ProofFile {
                 throw new NotProof("protocol", "the cluster's is " + cluster.protocol());
             }
             return switch (format) {
-                case RECEIPT -> receipt(proof);
+                case ReceiptJson.FORMAT -> receipt(proof);
                 case EVIDENCE -> evidence(proof);
                 default -> throw new NotProof("format", "'" + format + "' is not supported by this build");
             };
@@ -231,35 +232,7 @@ final class ProofFile {
                 signed.signature().toHex());
     }
 
-    static Map<String, Object> write(Receipt receipt, String protocol) throws MalformedException {
-        Map<String, Object> out = write(RECEIPT, receipt.context(), protocol);
-        out.put("client", receipt.bundle().clientKey().toHex());
-        out.put("session", receipt.bundle().session().toHex());
-        out.put("number", receipt.number());
-        out.put("command", receipt.command().toHex());
-        out.put("index", receipt.batch().index());
-        out.put("refused", receipt.outcome().refused());
-        out.put("result", receipt.outcome().bytes().toHex());
-        out.put(
-                "replies",
-                receipt.replies().stream()
-                        .map(reply -> Json.object(
-                                "node",
-                                reply.node(),
-                                "signature",
-                                reply.signature().toHex()))
-                        .toList());
-        out.put("bundle", receipt.bundle().encoded().toHex());
-        Receipt.BatchSummary batch = receipt.batch();
-        List<String> bundles =
-                batch.bundles().stream().map(digest -> digest.bytes().toHex()).toList();
-        out.put(
-                "batch",
-                Json.object(
-                        "proposedNanos", batch.proposedNanos(), "wallMillis", batch.wallMillis(), "bundles", bundles));
-        out.put("certificate", receipt.certificate().toHex());
-        return out;
-    }
+
 
     private Receipt readReceipt(JsonNode in) throws NotProof {
         GroupContext context = readContext(in);
@@ -293,7 +266,7 @@ final class ProofFile {
                 new Receipt.Outcome(in.path("refused").asBoolean(), bytes(in, "result")),
                 replies);
         try {
-            mustEqual(parse(Json.of(write(receipt, cluster.protocol()))), "", in);
+            mustEqual(parse(ReceiptJson.of(receipt, cluster.protocol())), "", in);
         } catch (MalformedException e) {
             throw new NotProof("number", String.valueOf(e.getMessage()));
         }

@@ -8,11 +8,11 @@ import io.concordat.cli.Output;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
-import io.concordat.node.Json;
 import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.ReceiptJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ public final class WriteOptions {
                         .receipt(session, FIRST, ProofFile.receiptCheck(cluster, proofContext), target.timeout()),
                 target.timeout());
         try {
-            Files.writeString(wanted, Json.of(ProofFile.write(receipt, cluster.protocol())) + "\n");
+            Files.writeString(wanted, ReceiptJson.of(receipt, cluster.protocol()) + "\n");
         } catch (IOException | MalformedException e) {
             throw new CommandFailed(ErrorCode.NO_RECEIPT, "cannot write " + wanted + ": " + e, "");
         }
