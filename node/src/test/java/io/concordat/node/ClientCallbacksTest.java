@@ -113,7 +113,12 @@ class ClientCallbacksTest {
     void javaLocksOfOneNameAreOneLockAndKeepTheInterrupt() {
         Thread.currentThread().interrupt();
         locks.asLock("x").lock();
-        try { assertThat(locks.asLock("x").tryLock()).isTrue(); locks.asLock("x").unlock(); } finally { locks.asLock("x").unlock(); }
+        try {
+            assertThat(locks.asLock("x").tryLock()).isTrue();
+            locks.asLock("x").unlock();
+        } finally {
+            locks.asLock("x").unlock();
+        }
         assertThatThrownBy(locks.asLock("x")::lockInterruptibly).isInstanceOf(InterruptedException.class);
         assertThat(other.tryAcquire("x")).isPresent();
     }

@@ -96,8 +96,8 @@ abstract class LockRun extends ClientCommand {
             Thread hook = new Thread(locks::close, "leave-the-queue");
             Runtime.getRuntime().addShutdownHook(hook);
             // Reaching the cluster counts against --timeout, not against --wait.
-ClientOptions.awaitRead(locks.sessionId(), target.timeout());
-HeldLock held = locks.acquire(new LockRequest(arguments.get(0), mode.need(), mode.wait, "run"));
+            ClientOptions.awaitRead(locks.sessionId(), target.timeout());
+            HeldLock held = locks.acquire(new LockRequest(arguments.get(0), mode.need(), mode.wait, "run"));
             ClientOptions.removeHook(hook);
             return child(command, held);
         } catch (IllegalArgumentException e) {

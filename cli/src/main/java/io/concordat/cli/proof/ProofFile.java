@@ -39,7 +39,7 @@ import java.util.TreeSet;
  * another type, or different from what is signed.
  */
 final class ProofFile {
-    
+
     private static final String EVIDENCE = "concordat-evidence/1";
     private static final long MAX_BYTES = 64 << 20;
     private static final int SIGNATURE_BYTES = 64;
@@ -231,8 +231,6 @@ final class ProofFile {
                 "signature",
                 signed.signature().toHex());
     }
-
-
 
     private Receipt readReceipt(JsonNode in) throws NotProof {
         GroupContext context = readContext(in);

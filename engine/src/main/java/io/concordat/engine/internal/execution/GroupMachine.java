@@ -388,6 +388,11 @@ public final class GroupMachine {
         return new FrozenGroup(facts.index(), facts.effectiveNanos(), state.freeze(), user.freeze());
     }
 
+    /** Whether the session has ended recently. */
+    public boolean hasEnded(Bytes session) {
+        return sessions.hasEnded(session);
+    }
+
     /** Events that a session has not acknowledged, to be sent again to a reconnected client. */
     public List<SessionEvents> unacknowledgedEvents(Bytes session) {
         return sessions.unacknowledged(session);

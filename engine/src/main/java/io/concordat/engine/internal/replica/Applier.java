@@ -307,6 +307,10 @@ final class Applier {
                 commands.add(result.count());
             }
             runs.executed(result, entry.index());
+            if (result.kind() == Bundle.Kind.END) {
+                // Before the events of the batch, which grant the locks of these sessions to others.
+                routes.reportEnded(group, machine()::hasEnded);
+            }
             reply(result, entry.index());
         };
         Applied done = machine().apply(entry, query -> routes.of(SessionKey.of(query)) != null, deliver);

@@ -77,6 +77,14 @@ final class ClientFrames {
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
+    static Frame sessionEnded(Bytes session, int group) {
+        Replies header = header(session, Bundle.Kind.KEEP_ALIVE)
+                .setError(ErrorCode.SESSION_UNKNOWN.name())
+                .setMessage("the session has ended")
+                .build();
+        return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
+    }
+
     static Frame answer(int group, long id, long index, Bytes answer) {
         QueryReply header = QueryReply.newBuilder().setId(id).setIndex(index).build();
         return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), answer);

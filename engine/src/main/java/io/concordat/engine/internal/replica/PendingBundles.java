@@ -359,6 +359,15 @@ final class PendingBundles {
             bySession.forEach((session, route) -> each.accept(session, route.connection));
         }
 
+        /** Tells the clients of sessions that have ended, which would notice it only with their next request. */
+        void reportEnded(int group, Predicate<Bytes> ended) {
+            bySession.forEach((key, route) -> {
+                if (ended.test(key.session())) {
+                    route.connection.send(ClientFrames.sessionEnded(key.session(), group));
+                }
+            });
+        }
+
         @Nullable
         Route of(SessionKey session) {
             return bySession.get(session);
