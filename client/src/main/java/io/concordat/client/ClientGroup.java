@@ -3,9 +3,12 @@ package io.concordat.client;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Group} over one client session, which is opened at the first command and again after it was lost.
@@ -16,16 +19,23 @@ public final class ClientGroup implements Group {
     private final SharedSession sessions;
     private final Duration timeout;
     private final int readsAt;
+    private final @Nullable BiFunction<Bytes, Outcome, Outcome> mapping;
 
     public ClientGroup(String name, ClusterClient client, Duration timeToLive, Duration timeout) {
-        this(name, new SharedSession(client, timeToLive), timeout, 0);
+        this(name, new SharedSession(client, timeToLive), timeout, 0, null);
     }
 
-    private ClientGroup(String name, SharedSession sessions, Duration timeout, int readsAt) {
+    private ClientGroup(
+            String name,
+            SharedSession sessions,
+            Duration timeout,
+            int readsAt,
+            @Nullable BiFunction<Bytes, Outcome, Outcome> mapping) {
         this.name = name;
         this.sessions = sessions;
         this.timeout = timeout;
         this.readsAt = readsAt;
+        this.mapping = mapping;
     }
 
     @Override
@@ -35,7 +45,7 @@ public final class ClientGroup implements Group {
 
     @Override
     public ClientGroup within(Duration limit) {
-        return new ClientGroup(name, sessions, limit, readsAt);
+        return new ClientGroup(name, sessions, limit, readsAt, mapping);
     }
 
     @Override
@@ -43,7 +53,17 @@ public final class ClientGroup implements Group {
         if (node != 0 && !client().nodes().contains(node)) {
             throw new IllegalArgumentException("no node " + node + "; there are " + client().nodes());
         }
-        return new ClientGroup(name, sessions, timeout, node);
+        return new ClientGroup(name, sessions, timeout, node, mapping);
+    }
+
+    /** The same group and session. Calls end with what {@code function} makes of their request and outcome. */
+    public ClientGroup mappingOutcomes(BiFunction<Bytes, Outcome, Outcome> function) {
+        return new ClientGroup(name, sessions, timeout, readsAt, function);
+    }
+
+    private CompletableFuture<Outcome> mapped(Bytes request, CompletableFuture<Outcome> call) {
+        BiFunction<Bytes, Outcome, Outcome> function = mapping;
+        return function == null ? call : Futures.map(call, outcome -> function.apply(request, outcome));
     }
 
     /** The client, for services that need sessions of their own. */
@@ -53,7 +73,7 @@ public final class ClientGroup implements Group {
 
     @Override
     public CompletableFuture<Outcome> submit(Bytes command) {
-        return sessions.submit(command, timeout);
+        return mapped(command, sessions.submit(command, timeout));
     }
 
     @Override
@@ -63,6 +83,6 @@ public final class ClientGroup implements Group {
 
     @Override
     public CompletableFuture<Outcome> query(Bytes query) {
-        return client().query(query, readsAt, timeout);
+        return mapped(query, client().query(query, readsAt, timeout));
     }
 }

@@ -31,12 +31,23 @@ public final class TypedGroup<Q, R> {
 
     /** Replicates and executes a command exactly once. */
     public CompletableFuture<R> submit(Q command) {
-        return group.submit(encode(command)).thenApply(this::reply);
+        return typed(group.submit(encode(command)));
     }
 
     /** Reads linearizably. */
     public CompletableFuture<R> query(Q query) {
-        return group.query(encode(query)).thenApply(this::reply);
+        return typed(group.query(encode(query)));
+    }
+
+    /** A derived future does not pass a cancellation or an {@code orTimeout} on by itself. */
+    private CompletableFuture<R> typed(CompletableFuture<Outcome> call) {
+        CompletableFuture<R> typed = call.thenApply(this::reply);
+        CompletableFuture<R> unused = typed.whenComplete((reply, failure) -> {
+            if (!call.isDone()) {
+                call.cancel(false);
+            }
+        });
+        return typed;
     }
 
     private Bytes encode(Q request) {

@@ -2,12 +2,8 @@ package io.concordat.node;
 
 import io.concordat.api.Group;
 import io.concordat.api.StateMachine;
-import io.concordat.client.ClientGroup;
-import io.concordat.client.ClientSetup;
-import io.concordat.client.ClusterClient;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
-import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
@@ -25,9 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -44,8 +38,7 @@ final class LocalMember extends HostedNode {
     /** Callbacks are the user's code and may block: they get as many threads as they hold. */
     private final ExecutorService callbacks = Executors.newCachedThreadPool(ClusterConnection::callbackThread);
 
-    private final List<ClusterClient> clients = new ArrayList<>();
-    private final SortedMap<String, Group> groups = new TreeMap<>();
+    private final LocalClients clients;
     private final NodeShutdown shutdown;
 
     /** What the user asked for; the same for all members. */
@@ -62,6 +55,7 @@ final class LocalMember extends HostedNode {
 
     private LocalMember(ThreadRuntime runtime, HostSetup setup) throws StartRefused {
         super(setup);
+        clients = new LocalClients(runtime, callbacks);
         shutdown = new NodeShutdown(runtime);
     }
 
@@ -98,7 +92,7 @@ final class LocalMember extends HostedNode {
             throw e;
         }
         try {
-            member.setup.groups().forEach(group -> member.connect(cluster, network, group, options));
+            member.clients.connect(cluster, network, options);
             if (cluster.members().size() == 1) {
                 member.awaitReplay(failure, ConfigKeys.duration(options.settings(), "client.timeout"));
             }
@@ -138,34 +132,13 @@ final class LocalMember extends HostedNode {
         }
     }
 
-    private void connect(LocalCluster cluster, InProcessNetwork network, HostedGroup group, Options options) {
-        Ed25519Signer signer = new Ed25519Signer(cluster.clientSeed());
-        ClusterClient client = new ClusterClient(new ClientSetup(
-                cluster.id(),
-                group.id(),
-                cluster.members(),
-                signer.publicKey(),
-                signer,
-                network.dialer(signer.publicKey(), true, setup.runtime().newLoop("client-wire")),
-                setup.runtime(),
-                callbacks,
-                options.limits(),
-                ClientSetup.Timeouts.DEFAULTS,
-                options.protocol().replies()));
-        clients.add(client);
-        Duration timeout = ConfigKeys.duration(options.settings(), "client.timeout");
-        Duration session = ConfigKeys.duration(options.settings(), "client.session");
-        groups.put(group.name(), new ClientGroup(group.name(), client, session, timeout));
-    }
-
     @Override
     public Group group(String name) {
-        number(name);
-        return Objects.requireNonNull(groups.get(name));
+        return clients.group(name);
     }
 
     @Override
     public void close() {
-        shutdown.close(() -> clients.forEach(ClusterClient::close), host, setup.runtime(), callbacks::shutdown);
+        shutdown.close(clients, host, setup.runtime(), callbacks::shutdown);
     }
 }

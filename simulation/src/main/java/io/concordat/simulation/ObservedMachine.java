@@ -227,6 +227,11 @@ final class ObservedMachine implements StateMachine {
         }
 
         @Override
+        public void publishChange(Bytes command, Bytes reply) {
+            outer.publishChange(command, reply);
+        }
+
+        @Override
         public int revision() {
             return outer.revision();
         }

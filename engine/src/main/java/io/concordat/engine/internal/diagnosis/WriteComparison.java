@@ -58,6 +58,7 @@ public final class WriteComparison {
     private final Map<Call, Seen> first = new LinkedHashMap<>();
     private final Set<Integer> opened = new HashSet<>();
     private long keptBytes;
+    private long newestCommandIndex;
     private boolean stopped;
     private @Nullable String difference;
 
@@ -68,6 +69,10 @@ public final class WriteComparison {
     /** The first difference, explained; null if there is none. */
     public synchronized @Nullable String difference() {
         return difference;
+    }
+
+    public synchronized long newestCommandIndex() {
+        return newestCommandIndex;
     }
 
     /** Only the first {@code open} of a member is sure to find the same, empty state as that of the others. */
@@ -83,6 +88,9 @@ public final class WriteComparison {
     synchronized void wrote(int member, Call call, @Nullable Bytes command, SortedMap<Bytes, Write> writes) {
         if (stopped) {
             return;
+        }
+        if (command != null) {
+            newestCommandIndex = Math.max(newestCommandIndex, call.at());
         }
         Seen now = new Seen(member, writes);
         Seen earlier = first.putIfAbsent(call, now);

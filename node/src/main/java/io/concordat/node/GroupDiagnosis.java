@@ -1,0 +1,68 @@
+package io.concordat.node;
+
+import io.concordat.api.Outcome;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
+import io.concordat.engine.internal.diagnosis.FailedCall;
+import io.concordat.engine.internal.diagnosis.Printable;
+import io.concordat.engine.internal.diagnosis.WriteComparison;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the state machines of one group of a {@link TestCluster} have done wrong. Thread-safe. */
+final class GroupDiagnosis {
+    private static final int KEPT_FAILURES = 1_000;
+    private static final Map<String, Set<String>> METHODS_BY_CODE =
+            Map.of("FAILED", Set.of("apply", "nextDeadline", "keyedOnly"), "INTERNAL", Set.of("query"));
+
+    private final WriteComparison writes = new WriteComparison(Printable::of);
+    private final Deque<FailedCall> failures = new ArrayDeque<>();
+
+    Supplier<StateMachine> watch(int member, Supplier<StateMachine> machines) {
+        return () -> new DiagnosedMachine(machines.get(), member, writes, this::failed);
+    }
+
+    private synchronized void failed(FailedCall call) {
+        if (failures.size() == KEPT_FAILURES) {
+            failures.removeFirst();
+        }
+        failures.addLast(call);
+    }
+
+    @Nullable
+    String difference() {
+        return writes.difference();
+    }
+
+    /** The status of a member may be older than a reply that it has sent. */
+    long newestCommandIndex() {
+        return writes.newestCommandIndex();
+    }
+
+    synchronized List<Throwable> exceptions() {
+        return failures.stream().map(FailedCall::thrown).toList();
+    }
+
+    /** Replicas leave the exception out of a refusal, because its text may differ between them. */
+    synchronized Outcome explain(Bytes request, Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused) {
+            for (Iterator<FailedCall> newest = failures.descendingIterator(); newest.hasNext(); ) {
+                FailedCall call = newest.next();
+                if (request.equals(call.request())
+                        && METHODS_BY_CODE
+                                .getOrDefault(refused.code(), Set.of())
+                                .contains(call.method())) {
+                    return new Outcome.Refused(refused.code(), refused.message() + "; " + call.describe(Printable::of));
+                }
+            }
+        }
+        return outcome;
+    }
+}
