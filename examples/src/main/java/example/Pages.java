@@ -1,6 +1,5 @@
 package example;
 
-import io.concordat.api.Changes;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
@@ -8,11 +7,11 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
-import io.concordat.bytes.MalformedException;
 import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 
@@ -43,11 +42,17 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
 
         /** {@code version} 0: the newest. */
         record Read(String page, long version) implements Request {}
+
+        /** For a reader that has missed changes. */
+        record Reload(String page) implements Request {}
     }
 
     /** What is answered. */
     public sealed interface Reply {
         record Version(long number, String author, String text) implements Reply {}
+
+        /** The newest version as of the batch {@code index}; empty if the page does not exist. */
+        record Reloaded(long index, Optional<Version> newest) implements Reply {}
 
         record Permitted(List<String> writers) implements Reply {}
 
@@ -123,6 +128,11 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
 
     @Override
     protected Reply answer(Request request, Query query) {
+        if (request instanceof Request.Reload reload) {
+            Optional<Page> page = Optional.ofNullable(pages.get(reload.page()));
+            return new Reply.Reloaded(
+                    query.index(), page.map(found -> versions.get(key(reload.page(), found.newest()))));
+        }
         if (!(request instanceof Request.Read read)) {
             return new Reply.Refused("send changes as commands");
         }
@@ -136,17 +146,20 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
         return page + "/" + version;
     }
 
-    /** Three members; an author writes at the first, a reader follows at the third. */
+    /** Three members; an author writes, and a reader follows at the third. */
     public static void main(String[] args) throws Exception {
         try (TestCluster cluster = TestCluster.raft(3).host("pages", Pages::new).start()) {
-            CountDownLatch shown = new CountDownLatch(5); // one for each command below
-            AutoCloseable reader = cluster.node(3).listen("pages", 0, changes -> {
-                show(changes);
-                changes.changes().forEach(change -> shown.countDown());
-            });
             TypedGroup<Request, Reply> pages = cluster.group("pages", CODEC);
+            CountDownLatch shown = new CountDownLatch(1);
+            AutoCloseable reader = cluster.node(3).listen("pages", 0, new LivePage(pages, "news", version -> {
+                System.out.println("live at member 3: " + version);
+                if (version.number() == 3) {
+                    shown.countDown();
+                }
+            }));
             pages.submit(new Request.Write("news", "ann", 0, "Rain tomorrow")).get();
-            pages.submit(new Request.Write("news", "ben", 1, "Sun tomorrow")).get();
+            System.out.println(pages.submit(new Request.Write("news", "ben", 1, "Sun tomorrow"))
+                    .get());
             pages.submit(new Request.Permit("news", "ann", "ben", true)).get();
             pages.submit(new Request.Write("news", "ben", 1, "Sun tomorrow")).get();
             pages.submit(new Request.Rollback("news", "ann", 1)).get();
@@ -154,17 +167,6 @@ public final class Pages extends TypedStateMachine<Pages.Request, Pages.Reply> {
                     "read back: " + pages.query(new Request.Read("news", 0)).get());
             shown.await(); // the listener has a thread of its own
             reader.close();
-        }
-    }
-
-    /** What a live page would push to a browser. */
-    private static void show(Changes changes) {
-        for (Changes.Change change : changes.changes()) {
-            try {
-                System.out.println("live at member 3: " + TypedGroup.reply(change, CODEC));
-            } catch (MalformedException e) {
-                System.out.println("live at member 3: a malformed request");
-            }
         }
     }
 }

@@ -11,6 +11,7 @@ import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A payments ledger with double entry: each transfer takes from one account what it gives to another, so that all
@@ -71,6 +72,9 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
         if (!(request instanceof Request.Transfer transfer)) {
             return new Reply.Refused("send questions as queries");
         }
+        if (transfer.id() == null || transfer.from() == null || transfer.to() == null) {
+            return new Reply.Refused("a transfer needs an id and two accounts");
+        }
         Long known = numbers.get("id/" + transfer.id());
         if (known != null) {
             return trail.get(key(known)).transfer().equals(transfer)
@@ -106,8 +110,9 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
         }
         if (request instanceof Request.Trail after) {
             List<Booking> found = new ArrayList<>();
-            long last = Math.min(numbers.getOrDefault("last", 0L), after.after() + 100);
-            for (long number = after.after() + 1; number <= last; number++) {
+            long newest = numbers.getOrDefault("last", 0L);
+            long seen = Math.max(0, Math.min(after.after(), newest));
+            for (long number = seen + 1; number <= Math.min(newest, seen + 100); number++) {
                 found.add(trail.get(key(number)));
             }
             return new Reply.Bookings(found);
@@ -115,9 +120,9 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
         return new Reply.Refused("send transfers as commands");
     }
 
-    /** Keys are in the order of their text. */
+    /** Keys are in the order of their text. The default locale may have other digits on another member. */
     private static String key(long number) {
-        return "%019d".formatted(number);
+        return String.format(Locale.ROOT, "%019d", number);
     }
 
     /**
@@ -133,7 +138,6 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
             int leader = cluster.leader("payments");
             cluster.stop(leader);
             System.out.println("member " + leader + " has led and is stopped now");
-            payments = cluster.group("payments", CODEC);
             Request.Transfer rent = new Request.Transfer("t2", "alice", "bob", 7_500, "rent");
             System.out.println(payments.submit(rent).get());
             System.out.println("the same again: " + payments.submit(rent).get());

@@ -13,12 +13,14 @@ import io.concordat.services.lock.Election;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 
 /**
  * Analytics workers share the shards of a stream. One elected planner assigns shards to workers that are alive. A
@@ -39,7 +41,12 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
         /** {@code fence} of the planner's leadership: a planner that was replaced can change nothing. */
         record Assign(long fence, int shard, String worker) implements Request {}
 
-        /** {@code epoch}: the assignment under which the worker has read up to {@code position}. */
+        /**
+         * Under the assignment {@code epoch}, the worker has read up to {@code position}.
+         *
+         * @param sum of all events before {@code position}. Increments would count events twice when reports overlap,
+         *     as those of a paused worker and of its replacement with the same name do
+         */
         record Progress(int shard, long epoch, long position, long sum) implements Request {}
 
         record Status() implements Request {}
@@ -81,9 +88,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
             Shard shard = shards.get(key(done.shard()));
             accepted = shard != null && shard.epoch() == done.epoch() && shard.position() < done.position();
             if (accepted) {
-                shards.put(
-                        key(done.shard()),
-                        new Shard(shard.worker(), shard.epoch(), done.position(), shard.sum() + done.sum()));
+                shards.put(key(done.shard()), new Shard(shard.worker(), shard.epoch(), done.position(), done.sum()));
             }
         }
         return reply(accepted, command.clusterNanos());
@@ -111,39 +116,58 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
     }
 
     /** The planner's work: moves the shards of dead workers, and evens out the others. */
-    static void plan(TypedGroup<Request, Reply> board, int shards, HeldLock leadership) throws Exception {
+    static void plan(TypedGroup<Request, Reply> board, int shards, HeldLock leadership) throws InterruptedException {
         while (leadership.isHeld()) {
-            Reply now = board.query(new Request.Status()).get();
-            for (int shard = 0; shard < shards && !now.workers().isEmpty(); shard++) {
-                Shard known = now.shards().get(shard);
-                String best = now.workers().get(shard % now.workers().size());
-                if (known == null || !known.worker().equals(best)) {
-                    board.submit(new Request.Assign(leadership.fence(), shard, best))
-                            .get();
-                }
+            try {
+                assign(board, shards, leadership.fence());
+            } catch (ExecutionException e) {
+                System.out.println("the planner tries again after " + e.getCause());
             }
             Thread.sleep(100);
         }
     }
 
+    private static void assign(TypedGroup<Request, Reply> board, int shards, long fence)
+            throws ExecutionException, InterruptedException {
+        Reply now = board.query(new Request.Status()).get();
+        for (int shard = 0; shard < shards && !now.workers().isEmpty(); shard++) {
+            Shard known = now.shards().get(shard);
+            String best = now.workers().get(shard % now.workers().size());
+            if (known == null || !known.worker().equals(best)) {
+                board.submit(new Request.Assign(fence, shard, best)).get();
+            }
+        }
+    }
+
     /** A worker's work until it is interrupted: a few lines of each of its shards at a time. */
-    static void work(TypedGroup<Request, Reply> board, String name, List<Path> files) throws Exception {
+    static void work(TypedGroup<Request, Reply> board, String name, List<Path> files)
+            throws IOException, InterruptedException {
         while (!Thread.currentThread().isInterrupted()) {
-            Reply now = board.submit(new Request.Alive(name)).get();
-            for (int number : now.shards().keySet()) {
-                Shard shard = now.shards().get(number);
-                List<String> lines = Files.readAllLines(files.get(number));
-                int from = (int) shard.position();
-                int to = Math.min(lines.size(), from + 50);
-                if (shard.worker().equals(name) && from < to) {
-                    long sum = lines.subList(from, to).stream()
-                            .mapToLong(Long::parseLong)
-                            .sum();
-                    board.submit(new Request.Progress(number, shard.epoch(), to, sum))
-                            .get();
-                }
+            try {
+                read(board, name, files);
+            } catch (ExecutionException e) {
+                // An unknown outcome does no harm: the next round begins at the stored position.
+                System.out.println(name + " tries again after " + e.getCause());
             }
             Thread.sleep(20);
+        }
+    }
+
+    private static void read(TypedGroup<Request, Reply> board, String name, List<Path> files)
+            throws IOException, ExecutionException, InterruptedException {
+        Reply now = board.submit(new Request.Alive(name)).get();
+        for (int number : now.shards().keySet()) {
+            Shard shard = now.shards().get(number);
+            List<String> lines = Files.readAllLines(files.get(number));
+            int from = (int) shard.position();
+            int to = Math.min(lines.size(), from + 50);
+            if (shard.worker().equals(name) && from < to) {
+                long more = lines.subList(from, to).stream()
+                        .mapToLong(Long::parseLong)
+                        .sum();
+                board.submit(new Request.Progress(number, shard.epoch(), to, shard.sum() + more))
+                        .get();
+            }
         }
     }
 
@@ -169,7 +193,7 @@ public final class Shards extends TypedStateMachine<Shards.Request, Shards.Reply
                     try {
                         work(board, name, files);
                     } catch (Exception e) {
-                        System.out.println(name + " has stopped");
+                        System.out.println(name + " has stopped: " + e);
                     }
                 });
                 worker.start();
