@@ -137,7 +137,7 @@ final class HttpPort implements AutoCloseable {
             group.put("leader", status.getLeader());
             group.put("commitIndex", status.getCommitIndex());
             group.put("appliedIndex", status.getAppliedIndex());
-            group.put("ready", NodeMetrics.ready(status));
+            group.put("ready", status.getConditionsCount() == 0);
             group.put("conditions", status.getConditionsMap());
             groups.add(group);
         }
