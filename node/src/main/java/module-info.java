@@ -4,7 +4,11 @@ module io.concordat.node {
     requires io.concordat.engine;
     requires io.concordat.net;
     requires io.concordat.storage;
-    requires jdk.httpserver;
+    requires io.netty.buffer;
+    requires io.netty.codec;
+    requires io.netty.codec.http;
+    requires io.netty.common;
+    requires io.netty.transport;
     requires jdk.management;
     requires micrometer.core;
     requires micrometer.registry.prometheus;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param signer signs statements that other members forward as proofs. Deterministic: equal bytes get equal signatures,
  *     so that a step stays a pure function
  * @param ownMessages every {@link RecordKind#OWN_MESSAGE} record, ascending, then the {@link RecordKind#BODY} records
- *     after {@link ProtocolFactory#bodiesAfter}
+ *     after {@link ProtocolFactory#bodiesAfter}.
+ *     Beyond an eighth of the entry cache, bodies that equal a log entry after the snapshot are left out
  */
 public record ProtocolStart(
         int self,

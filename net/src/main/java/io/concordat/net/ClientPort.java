@@ -72,9 +72,13 @@ final class ClientPort implements PortRole {
         if (theirs.role() == ConnectionRole.ADMIN && !admin) {
             return new RejectReason(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's");
         }
-        ClientChannel client = enter(ctx, key, admin);
-        if (client == null) {
-            return new RejectReason(ErrorCode.BUSY, "no more connections, in total or for this key");
+        ClientChannel client;
+        synchronized (this) {
+            String reached = reachedLimit(key);
+            if (reached != null) {
+                return new RejectReason(ErrorCode.BUSY, "no more connections: " + reached);
+            }
+            client = enter(ctx, key, admin);
         }
         Endpoint.establish(ctx, handshake, endpoint.limits().clientFrameBytes(), client);
         Endpoint.write(
@@ -112,12 +116,19 @@ final class ClientPort implements PortRole {
         return clients.size();
     }
 
-    private synchronized @Nullable ClientChannel enter(ChannelHandlerContext ctx, Bytes key, boolean admin) {
-        KeyUsage of = keys.getOrDefault(key, new KeyUsage(outbound.part(), receiving.part()));
-        if (clients.size() >= endpoint.limits().connections()
-                || of.connections >= endpoint.limits().connectionsPerClient()) {
-            return null;
+    private synchronized @Nullable String reachedLimit(Bytes key) {
+        KeyUsage of = keys.get(key);
+        if (of != null && of.connections >= endpoint.limits().connectionsPerClient()) {
+            return "this key has reached limits.connections-per-client = " + of.connections;
         }
+        return clients.size() < endpoint.limits().connections()
+                ? null
+                : "the node has reached limits.connections = " + clients.size();
+    }
+
+    private synchronized ClientChannel enter(ChannelHandlerContext ctx, Bytes key, boolean admin) {
+        KeyUsage of = keys.getOrDefault(key, new KeyUsage(outbound.part(), receiving.part()));
+
         of.connections++;
         keys.put(key, of);
         ctx.pipeline().get(FrameDecoder.class).account(of.receiving.part());

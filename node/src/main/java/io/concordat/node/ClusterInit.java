@@ -9,7 +9,6 @@ import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
@@ -75,9 +74,7 @@ public record ClusterInit(
                 List.of(agreed.getOrDefault("services", "counter,lock,limiter").split("\\s*,\\s*"));
         List<GroupEntry> groups = groups(services, agreed.getOrDefault("groups", ""));
         agreed.keySet().removeAll(List.of("services", "protocol", "groups"));
-        long heap = new NodeFile(1, Settings.of(settingsOf(ConfigKey.Scope.NODE))).heapBytes();
-        agreed.putAll(HeapBudget.fitting(agreed, groups.size(), heap));
-        HeapBudget.check(Settings.of(agreed), groups.size(), heap);
+        InitialLimits.addToCluster(agreed, groups.size(), Settings.of(settingsOf(ConfigKey.Scope.NODE)));
         ClusterFile cluster = new ClusterFile(
                 Bytes.wrap(id),
                 protocol,
@@ -215,6 +212,9 @@ public record ClusterInit(
                 found.put(known.name(), known.portable(value.strip()));
             }
         });
+        if (scope == ConfigKey.Scope.NODE) {
+            InitialLimits.addToNode(found);
+        }
         if (insecure && scope == ConfigKey.Scope.CLUSTER) {
             found.put("tls", "false");
             if (!Protocols.named(protocol).replies().everyMember()) {

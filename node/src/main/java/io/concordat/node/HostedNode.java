@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 abstract class HostedNode implements Node {
     final HostSetup setup;
     final ReplicaHost host;
-final MeterBindings meters;
+    final MeterBindings meters;
     private final SortedMap<String, Integer> groups = new TreeMap<>();
 
     /** Starts the replicas. After an exception, disk, transport and runtime still belong to the caller. */
@@ -31,7 +31,7 @@ final MeterBindings meters;
         this.setup = setup;
         setup.groups().forEach(group -> groups.put(group.name(), group.id()));
         this.host = ReplicaHost.start(setup);
-this.meters = new MeterBindings(setup, host);
+        this.meters = new MeterBindings(setup, host);
     }
 
     /** Why a node does not start; throws what is a defect and no reason. */

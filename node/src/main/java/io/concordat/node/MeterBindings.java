@@ -1,12 +1,11 @@
 package io.concordat.node;
 
-import java.util.LinkedHashMap;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +19,17 @@ final class MeterBindings {
     private final Map<MeterRegistry, NodeMeters> bound = new LinkedHashMap<>();
     private boolean closed;
 
-    MeterBindings(HostSetup setup, ReplicaHost host) { this.setup = setup; this.host = host; host.onStop(this::close); }
+    MeterBindings(HostSetup setup, ReplicaHost host) {
+        this.setup = setup;
+        this.host = host;
+        host.onStop(this::close);
+    }
 
     /** A second call with one registry does nothing: it would count each duration twice. */
     synchronized void bind(MeterRegistry registry) {
-        if (closed || bound.containsKey(registry)) { return; }
+        if (closed || bound.containsKey(registry)) {
+            return;
+        }
         bound.put(registry, new NodeMeters(setup, host, registry));
         if (bound.size() == 1) {
             // Registering runs the program's meter filters, which must not delay a replica.
@@ -33,12 +38,22 @@ final class MeterBindings {
     }
 
     private synchronized void refresh(Loop loop) {
-        if (closed) { return; }
+        if (closed) {
+            return;
+        }
         loop.schedule(REFRESH_NANOS, () -> refresh(loop));
         for (NodeMeters meters : bound.values()) {
-            try { meters.refresh(); } catch (RuntimeException e) { LOG.debug("A registry has refused a meter.", e); }
+            try {
+                meters.refresh();
+            } catch (RuntimeException e) {
+                LOG.debug("A registry has refused a meter.", e);
+            }
         }
     }
 
-    private synchronized void close() { closed = true; bound.values().forEach(NodeMeters::remove); bound.clear(); }
+    private synchronized void close() {
+        closed = true;
+        bound.values().forEach(NodeMeters::remove);
+        bound.clear();
+    }
 }

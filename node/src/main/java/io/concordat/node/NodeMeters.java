@@ -5,6 +5,13 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.transport.wire.ClientWire.StatusReply;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,13 +23,6 @@ import java.util.function.LongConsumer;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.Timer;
 
 /** The meters of one node in one registry. Uses only the API of Micrometer 1.10. Not thread-safe. */
 final class NodeMeters {
@@ -64,17 +64,26 @@ final class NodeMeters {
                     StatusReply::getRequestNanos),
             new Total("apply", "executing one batch", StatusReply::getBatches, StatusReply::getApplyNanos));
 
-
     private static final List<Metric> OF_THE_NODE = List.of(
-        counter("node.syncs", "synced writes", StatusReply::getSyncs),
-        counter("node.signatures", "signatures made", StatusReply::getSignatures),
-        counter("node.verifications", "signatures checked", StatusReply::getVerifications));
+            counter("node.syncs", "synced writes", StatusReply::getSyncs),
+            counter("node.signatures", "signatures made", StatusReply::getSignatures),
+            counter("node.verifications", "signatures checked", StatusReply::getVerifications));
 
-    private static final List<String> CONDITIONS = List.of(Condition.NO_QUORUM, Condition.BEHIND, Condition.RECOVERY, Condition.DISK_FULL, Condition.STATES_DIFFER, Condition.MACHINE_BLOCKED, Condition.FAILED);
+    private static final List<String> CONDITIONS = List.of(
+            Condition.NO_QUORUM,
+            Condition.BEHIND,
+            Condition.RECOVERY,
+            Condition.DISK_FULL,
+            Condition.STATES_DIFFER,
+            Condition.MACHINE_BLOCKED,
+            Condition.FAILED);
 
     /** From 100 microseconds to 50 seconds. Micrometer's own choice has about 70 buckets for each timer. */
-    private static final Duration[] BUCKETS = LongStream.iterate(100_000, nanos -> nanos * 10).limit(6)
-        .flatMap(nanos -> LongStream.of(nanos, nanos * 5 / 2, nanos * 5)).mapToObj(Duration::ofNanos).toArray(Duration[]::new);
+    private static final Duration[] BUCKETS = LongStream.iterate(100_000, nanos -> nanos * 10)
+            .limit(6)
+            .flatMap(nanos -> LongStream.of(nanos, nanos * 5 / 2, nanos * 5))
+            .mapToObj(Duration::ofNanos)
+            .toArray(Duration[]::new);
 
     private final HostSetup setup;
     private final ReplicaHost host;
@@ -85,13 +94,18 @@ final class NodeMeters {
     private final Map<Integer, Map<String, Meter>> figures = new TreeMap<>();
 
     NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry) {
-        this.setup = setup; this.host = host; this.registry = registry;
+        this.setup = setup;
+        this.host = host;
+        this.registry = registry;
         this.ofNode = Tags.of("node", Integer.toString(setup.self()));
         setup.groups().forEach(this::registerGroup);
         int any = setup.groups().get(0).id();
         OF_THE_NODE.forEach(metric -> fixed.add(register(metric, any, ofNode)));
         for (String reason : host.metrics(any).getWireMap().keySet()) {
-            Metric refused = counter("transport.refused", "connections and frames refused or dropped", s -> s.getWireOrDefault(reason, 0));
+            Metric refused = counter(
+                    "transport.refused",
+                    "connections and frames refused or dropped",
+                    s -> s.getWireOrDefault(reason, 0));
             fixed.add(register(refused, any, ofNode.and("reason", reason)));
         }
         host.onSync(histogram("sync.duration", "one synced write", ofNode));
@@ -106,30 +120,54 @@ final class NodeMeters {
         return new Metric(name, true, help, value);
     }
 
-
     private void registerGroup(HostedGroup group) {
         int id = group.id();
         Tags tags = ofNode.and("group", group.name());
         METRICS.forEach(metric -> fixed.add(register(metric, id, tags)));
         for (String code : CONDITIONS) {
-            Metric holds = gauge("condition", "1 while the member is not ready for this reason", s -> s.containsConditions(code) ? 1 : 0);
+            Metric holds = gauge(
+                    "condition",
+                    "1 while the member is not ready for this reason",
+                    s -> s.containsConditions(code) ? 1 : 0);
             fixed.add(register(holds, id, tags.and("condition", code)));
         }
         for (Total total : TOTALS) {
-            fixed.add(FunctionTimer.builder("concordat." + total.name, host, from -> total.count.applyAsLong(from.metrics(id)), from -> total.nanos.applyAsDouble(from.metrics(id)), TimeUnit.NANOSECONDS).description(total.help).tags(tags).register(registry));
+            fixed.add(FunctionTimer.builder(
+                            "concordat." + total.name,
+                            host,
+                            from -> total.count.applyAsLong(from.metrics(id)),
+                            from -> total.nanos.applyAsDouble(from.metrics(id)),
+                            TimeUnit.NANOSECONDS)
+                    .description(total.help)
+                    .tags(tags)
+                    .register(registry));
         }
-        host.onLatency(id, histogram("request.duration", "from admission to execution at the node that answered", tags), histogram("apply.duration", "executing one batch", tags));
+        host.onLatency(
+                id,
+                histogram("request.duration", "from admission to execution at the node that answered", tags),
+                histogram("apply.duration", "executing one batch", tags));
     }
 
     private Meter register(Metric metric, int group, Tags tags) {
         String name = "concordat." + metric.name;
         ToDoubleFunction<ReplicaHost> now = from -> metric.value.applyAsDouble(from.metrics(group));
-        return metric.counter ? FunctionCounter.builder(name, host, now).description(metric.help).tags(tags).register(registry)
-            : Gauge.builder(name, host, now).description(metric.help).tags(tags).register(registry);
+        return metric.counter
+                ? FunctionCounter.builder(name, host, now)
+                        .description(metric.help)
+                        .tags(tags)
+                        .register(registry)
+                : Gauge.builder(name, host, now)
+                        .description(metric.help)
+                        .tags(tags)
+                        .register(registry);
     }
 
     private LongConsumer histogram(String name, String help, Tags tags) {
-        Timer timer = Timer.builder("concordat." + name).description(help).tags(tags).serviceLevelObjectives(BUCKETS).register(registry);
+        Timer timer = Timer.builder("concordat." + name)
+                .description(help)
+                .tags(tags)
+                .serviceLevelObjectives(BUCKETS)
+                .register(registry);
         fixed.add(timer);
         return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
     }
@@ -139,14 +177,21 @@ final class NodeMeters {
         for (HostedGroup group : setup.groups()) {
             Set<String> names = host.metrics(group.id()).getMachineMap().keySet();
             Map<String, Meter> known = figures.computeIfAbsent(group.id(), id -> new TreeMap<>());
-            known.forEach((name, meter) -> { if (!names.contains(name)) { registry.remove(meter); } });
+            known.forEach((name, meter) -> {
+                if (!names.contains(name)) {
+                    registry.remove(meter);
+                }
+            });
             known.keySet().retainAll(names);
             names.forEach(name -> known.computeIfAbsent(name, same -> figure(group, name)));
         }
     }
 
     private Meter figure(HostedGroup group, String name) {
-        Metric figure = gauge("machine", "metrics of the state machine; counts restart when it is opened", s -> s.getMachineOrDefault(name, 0));
+        Metric figure = gauge(
+                "machine",
+                "metrics of the state machine; counts restart when it is opened",
+                s -> s.getMachineOrDefault(name, 0));
         return register(figure, group.id(), ofNode.and("group", group.name(), "figure", name));
     }
 

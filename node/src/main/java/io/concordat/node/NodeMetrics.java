@@ -19,6 +19,8 @@ public final class NodeMetrics implements MeterBinder {
         this.source = ours;
     }
 
-@Override
-public void bindTo(MeterRegistry registry) { source.meters.bind(registry); }
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        source.meters.bind(registry);
+    }
 }

@@ -98,6 +98,7 @@ public final class RunningNode extends HostedNode {
         Protocols.checkSettings(cluster.protocol(), cluster.settings());
         HeapBudget.check(cluster.settings(), cluster.groups().size(), own.heapBytes());
         List<HostedGroup> groups = StateMachines.groups(cluster, machines, own.settings());
+        long spareHeap = NodeHeap.of(cluster.settings(), own.settings(), groups).check(own.heapBytes());
         Ed25519Key key = key(home, entry);
         ThreadRuntime runtime = new ThreadRuntime("node-" + entry.node());
         RunningNode node;
@@ -124,7 +125,7 @@ public final class RunningNode extends HostedNode {
                     runtime,
                     new Ed25519Signer(key.seed()),
                     new Ed25519Verifier(),
-                    new ProcessFacts(cluster.tls(), own.sync(), transport.counters()::values, failed));
+                    new ProcessFacts(cluster.tls(), own.sync(), transport.counters()::values, spareHeap, failed));
             node = new RunningNode(home, own.settings(), cluster, customizer.apply(setup), runtime);
         } catch (IOException | StartRefused | RuntimeException e) {
             release(transport, disk, runtime);
@@ -286,8 +287,17 @@ public final class RunningNode extends HostedNode {
 
     /** What the status reports of the process around a node. */
     record ProcessFacts(
-            boolean tls, boolean sync, Supplier<SortedMap<String, Long>> refusals, Consumer<String> onFailure)
+            boolean tls,
+            boolean sync,
+            Supplier<SortedMap<String, Long>> refusals,
+            long spareHeapBytes,
+            Consumer<String> onFailure)
             implements HostSetup.NodeFacts {
+        ProcessFacts(
+                boolean tls, boolean sync, Supplier<SortedMap<String, Long>> refusals, Consumer<String> onFailure) {
+            this(tls, sync, refusals, 0, onFailure);
+        }
+
         @Override
         public double cpuSeconds() {
             return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

@@ -1,17 +1,18 @@
 package io.concordat.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.concordat.node.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.concordat.api.Command;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
 /** The meters in a program's registry follow the node. */
 class NodeMetricsTest {
@@ -19,30 +20,44 @@ class NodeMetricsTest {
     private static final class LastCommand implements StateMachine {
         private String name = "first";
 
-        @Override public Bytes apply(Command command) { name = command.bytes().toUtf8(); return Bytes.EMPTY; }
+        @Override
+        public Bytes apply(Command command) {
+            name = command.bytes().toUtf8();
+            return Bytes.EMPTY;
+        }
 
-        @Override public Bytes query(Query query) { return Bytes.EMPTY; }
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
+        }
 
-        @Override public SortedMap<String, Long> metrics() { return new TreeMap<>(Map.of(name, 7L)); }
+        @Override
+        public SortedMap<String, Long> metrics() {
+            return new TreeMap<>(Map.of(name, 7L));
+        }
     }
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
     void figuresAppearAndDisappearWithTheStateMachine() {
-        try (TestCluster cluster = TestCluster.raft(1).host("g", LastCommand::new).start()) {
+        try (TestCluster cluster =
+                TestCluster.raft(1).host("g", LastCommand::new).start()) {
             new NodeMetrics(cluster.node(1)).bindTo(registry);
             eventually("the late figure", () -> {
                 cluster.group("g").submit(Bytes.utf8("late")).join().orThrow();
                 return registry.find("concordat.machine").tag("figure", "late").gauge() != null;
             });
-            assertThat(registry.get("concordat.machine").gauges()).singleElement().satisfies(gauge -> assertThat(gauge.value()).isEqualTo(7));
+            assertThat(registry.get("concordat.machine").gauges())
+                    .singleElement()
+                    .satisfies(gauge -> assertThat(gauge.value()).isEqualTo(7));
         }
     }
 
     @Test
     void aRestartedNodeReplacesItsMetersAndCountsEachRequestOnce() {
-        try (TestCluster cluster = TestCluster.raft(1).host("g", LastCommand::new).start()) {
+        try (TestCluster cluster =
+                TestCluster.raft(1).host("g", LastCommand::new).start()) {
             new NodeMetrics(cluster.node(1)).bindTo(registry);
             cluster.stop(1);
             assertThat(registry.getMeters()).isEmpty();
@@ -52,7 +67,13 @@ class NodeMetricsTest {
             new NodeMetrics(cluster.node(1)).bindTo(registry);
             cluster.group("g").submit(Bytes.utf8("x")).join().orThrow();
             Timer requests = registry.get("concordat.request.duration").timer();
-            eventually("equal counts", () -> requests.count() > 0 && requests.count() == (long) registry.get("concordat.request").functionTimer().count());
+            eventually(
+                    "equal counts",
+                    () -> requests.count() > 0
+                            && requests.count()
+                                    == (long) registry.get("concordat.request")
+                                            .functionTimer()
+                                            .count());
             assertThat(requests.takeSnapshot().histogramCounts()).isNotEmpty();
             assertThat(registry.get("concordat.sync.duration").timer().count()).isPositive();
             assertThat(registry.get("concordat.apply.duration").timer().count()).isPositive();

@@ -72,7 +72,10 @@ class ObservationTest {
                         .contains("concordat_ready{group=\"main\",node=\"1\"} 1.0")
                         .contains("concordat_request_seconds_count{group=\"ledger\",node=\"1\"}")
                         .contains("concordat_machine{figure=\"lock.waiters\",group=\"main\",node=\"1\"} 0.0")
+                        .contains("concordat_apply_duration_seconds_bucket{group=\"ledger\",node=\"1\",le=\"0.001\"}")
                         .contains("jvm_memory_used_bytes");
+                assertThat(get(port + 2, "/healthz").body()).contains("/readyz");
+                assertThat(System.getProperties().stringPropertyNames()).noneMatch(name -> name.contains("httpserver"));
                 assertThat(get(port + 12, "/status").body())
                         .startsWith("{\"node\":2,\"groups\":[{\"group\":\"ledger\",\"protocol\":\"raft\",\"role\":\"");
                 assertThat(get(port + 2, "/metrics/x").statusCode()).isEqualTo(404);

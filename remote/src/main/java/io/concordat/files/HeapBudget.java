@@ -41,6 +41,11 @@ public final class HeapBudget {
                 "jvm.heap = " + (heapFor(needed) / MIB) + "MiB or more, or in cluster.toml " + smaller);
     }
 
+    /** The part of {@code heap} that the limits leave free; negative if they need more. */
+    public static long spare(Settings agreed, int groups, long heap) {
+        return room(heap) - sum(filled(agreed, groups));
+    }
+
     /**
      * What has to be set beside {@code chosen} so that all fits: the defaults, reduced by one factor. Empty when the
      * defaults fit.

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A file system of its own fills up under a whole cluster: early refusal, reads go on, and it heals by itself. */
 @Tag("root")
@@ -69,11 +71,13 @@ class FullDiskTest {
         return filler;
     }
 
-    @Test
-    void writesAreRefusedEarlyReadsGoOnAndItResumesByItself() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"raft,3", "pbft,4"})
+    void writesAreRefusedEarlyReadsGoOnAndItResumesByItself(String protocol, int nodes) throws Exception {
         Path disk = home.resolve("disk");
         mount(disk);
-        try (TestCluster cluster = new TestCluster(disk.resolve("c"), 3, "--set", "disk.reserve=64MiB")) {
+        try (TestCluster cluster =
+                new TestCluster(disk.resolve("c"), nodes, "--protocol", protocol, "--set", "disk.reserve=64MiB")) {
             cluster.json("counter add x --timeout 30s").exits(0);
             Path filler = fill(disk, 40);
 
@@ -85,7 +89,8 @@ class FullDiskTest {
             assertThat(cluster.json("counter get x --timeout 20s").exits(0).object())
                     .containsEntry("value", 1L);
             assertThat(cluster.json("status").exits(0).objects())
-                    .allMatch(n -> n.get("reachable").equals(true));
+                    .allMatch(n -> n.get("reachable").equals(true)
+                            && String.valueOf(n.get("conditions")).contains("disk-full"));
 
             Files.delete(filler);
             assertThat(cluster.json("counter add x --timeout 30s").exits(0).object())

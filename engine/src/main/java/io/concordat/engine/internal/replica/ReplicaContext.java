@@ -23,14 +23,11 @@ import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.error.ErrorCode;
-import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -120,7 +117,16 @@ public record ReplicaContext(
                 }
                 // A snapshot that the last stop interrupted may have filled the disk.
                 store.sweep();
-                return new OpenedGroup(log, store, restored, ownMessages(log.log(), host.protocol()));
+                return new OpenedGroup(
+                        log,
+                        store,
+                        restored,
+                        OwnMessages.load(
+                                log,
+                                host,
+                                restored == null
+                                        ? 0
+                                        : restored.manifest().mark().index()));
             } catch (StorageException e) {
                 throw e;
             } catch (IOException e) {
@@ -144,19 +150,6 @@ public record ReplicaContext(
                     ? GroupMachine.empty(context, limits, host.settings(), machines)
                     : restored.restore(context, limits, host.settings(), machines);
             return new RulesCheck(log, restored).adopt(rules, context.epoch(), state);
-        }
-
-        private static List<RecordOp.Put> ownMessages(RecordLog log, ProtocolFactory protocol) throws StorageException {
-            List<RecordOp.Put> messages = new ArrayList<>(all(log, RecordKind.OWN_MESSAGE, 0));
-            long after = protocol.bodiesAfter(messages);
-            if (after < Long.MAX_VALUE) {
-                messages.addAll(all(log, RecordKind.BODY, after + 1));
-            }
-            return messages;
-        }
-
-        private static List<RecordOp.Put> all(RecordLog log, RecordKind kind, long from) throws StorageException {
-            return log.records(kind, from, Long.MAX_VALUE, Integer.MAX_VALUE);
         }
     }
 

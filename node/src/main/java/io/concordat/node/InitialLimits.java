@@ -1,0 +1,38 @@
+package io.concordat.node;
+
+import io.concordat.config.Settings;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.HeapBudget;
+import java.util.SortedMap;
+
+/**
+ * The limits that init writes unless they were chosen. They are written and are no new defaults, because nodes and
+ * clients of different versions must read the same values from one file.
+ */
+final class InitialLimits {
+    private static final String CHANGES = "changes.kept-bytes";
+
+    private InitialLimits() {}
+
+    /** A small heap keeps fewer changes for listeners. */
+    static void addToNode(SortedMap<String, String> own) {
+        long fitting = ConfigKeys.bytes(Settings.of(own), "jvm.heap") / 32;
+        if (fitting < ConfigKeys.bytes(Settings.NONE, CHANGES)) {
+            own.putIfAbsent(CHANGES, (fitting >> 20) + "MiB");
+        }
+    }
+
+    /** Throws {@link io.concordat.files.ConfigRefused} if the chosen limits do not fit the heap. */
+    static void addToCluster(SortedMap<String, String> agreed, int groups, Settings own) {
+        // All remote clients share one key. A quarter of limits.connections stays for the other keys.
+        agreed.putIfAbsent("limits.connections-per-client", "768");
+        // They all connect at once after a change of leader.
+        agreed.putIfAbsent("limits.half-open-connections", "768");
+        agreed.putIfAbsent("limits.handshakes-per-second", "384");
+        long heap = ConfigKeys.bytes(own, "jvm.heap");
+        // Only the groups beside main keep changes.
+        long changes = groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), heap / 2) : 0;
+        agreed.putAll(HeapBudget.fitting(agreed, groups, heap - changes));
+        HeapBudget.check(Settings.of(agreed), groups, heap);
+    }
+}

@@ -1,0 +1,53 @@
+package io.concordat.node;
+
+import io.concordat.config.Settings;
+import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.HeapBudget;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the limits of a node with the heap that its JVM really has. A node starts in a heap that is too small,
+ * because its data may be far below the limits.
+ *
+ * @param changes what the node keeps for listeners
+ * @param real {@link Runtime#maxMemory}
+ */
+record NodeHeap(Settings agreed, int groups, long changes, long real) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeHeap.class);
+    private static final long MIB = 1 << 20;
+
+    static NodeHeap of(Settings agreed, Settings own, List<HostedGroup> groups) {
+        boolean keepsChanges = groups.stream().anyMatch(group -> group.changes() != null);
+        long changes = keepsChanges ? ConfigKeys.bytes(own, "changes.kept-bytes") : 0;
+        return new NodeHeap(agreed, groups.size(), changes, Runtime.getRuntime().maxMemory());
+    }
+
+    /** Logs the {@link #warning}, and returns what no limit claims of the {@code allowed} part of the heap. */
+    long check(long allowed) {
+        String warning = warning();
+        if (warning != null) {
+            LOG.warn(warning);
+        }
+        return Math.max(0, spare(Math.min(allowed, real)));
+    }
+
+    @Nullable
+    String warning() {
+        long missing = -spare(real);
+        // Some collectors report the heap without one survivor space, which is up to a ninth of it.
+        return missing <= real / 8
+                ? null
+                : "This JVM has " + real / MIB + "MiB of heap, about " + missing / MIB
+                        + "MiB less than the limits need."
+                        + " Writes within the limits can end it with an OutOfMemoryError. Raise -Xmx, or lower"
+                        + " limits.state-bytes, limits.entry-cache-bytes or changes.kept-bytes.";
+    }
+
+    private long spare(long heap) {
+        return HeapBudget.spare(agreed, groups, heap) - changes;
+    }
+}
