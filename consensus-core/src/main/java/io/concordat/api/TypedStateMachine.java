@@ -61,6 +61,11 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
         }
     }
 
+    /** As {@link Expiry#publishChange}: listeners decode this change like one of a client. */
+    protected void publishChange(Expiry at, Q command, R reply) {
+        at.publishChange(requests.encode(command), reply(reply));
+    }
+
     private Bytes reply(R reply) {
         Bytes bytes = replies.encode(reply);
         return new ByteWriter(1 + bytes.length()).u8(REPLY).raw(bytes).toBytes();

@@ -37,6 +37,7 @@ final class UserMachine {
     private StateQuota quota;
     private StateMachine machine;
     private boolean checkingDeadlines;
+    private boolean hadOwnStructure;
 
     /** Throws {@link MachineFailure} if the machine does not open. */
     UserMachine(
@@ -237,12 +238,18 @@ final class UserMachine {
             failed(what.get(), e);
             return false;
         }
-        if (changes.asksForUnlisted() && !moment.hasPublished() && (state.writes() > 0 || hasOwnStructure())) {
+        if (changes.asksForUnlisted() && !moment.hasPublished() && mayHaveChanged()) {
             changes.addUnlisted();
         }
         quota.charge(Bytes.EMPTY, state.bytes() - before);
         moment.deliver(changes);
         return true;
+    }
+
+    /** Changes of a machine's own structure cannot be seen. The answer is kept, because {@code freeze} may copy it. */
+    private boolean mayHaveChanged() {
+        hadOwnStructure = hadOwnStructure || hasOwnStructure();
+        return hadOwnStructure || state.writes() > 0;
     }
 
     /**

@@ -123,7 +123,7 @@ final class Applier {
         this.samples =
                 new StructureSamples(clock, hasher, divergence.structure, () -> peers.isEmpty() ? null : freeze());
         this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
-        blocking.start();
+        blocking.start(this::stop);
         GroupMachine first = open(restored);
         this.machine = first;
         this.metrics = first.metrics();

@@ -33,8 +33,9 @@ final class BlockedCallWatch {
         this.all = List.of(execution, new Watched(hashing), new Watched(saving));
     }
 
-    void start() {
-        context.readLoop().schedule(PERIOD_NANOS, this::check);
+    /** {@code cancel} runs when the node closes while a call blocks: an inline call holds the loop that stops it. */
+    void start(Runnable cancel) {
+        context.readLoop().schedule(PERIOD_NANOS, () -> check(cancel));
     }
 
     void stop() {
@@ -51,7 +52,7 @@ final class BlockedCallWatch {
         missedCheckpoints.updateAndGet(missed -> hashed ? 0 : missed + 1);
     }
 
-    private void check() {
+    private void check(Runnable cancel) {
         if (stopped) {
             return;
         }
@@ -68,7 +69,10 @@ final class BlockedCallWatch {
         } else {
             context.conditions().raise(Condition.MACHINE_BLOCKED, reason);
         }
-        start();
+        if (executionBlocked() && context.conditions().holds(Condition.CLOSED)) {
+            cancel.run();
+        }
+        start(cancel);
     }
 
     private final class Watched {
