@@ -70,6 +70,12 @@ final class LocalMember extends HostedNode {
         LocalMember member;
         try {
             Libraries.check();
+            List<HostedGroup> hosted = hosted(cluster, options);
+            // Several members in one JVM are a test, which does not fill the limits.
+            long spareHeap = cluster.members().size() > 1
+                    ? 0
+                    : NodeHeap.of(options.settings(), options.settings(), hosted)
+                            .check(Long.MAX_VALUE);
             member = new LocalMember(
                     runtime,
                     new HostSetup(
@@ -80,13 +86,14 @@ final class LocalMember extends HostedNode {
                             options.settings(),
                             options.limits(),
                             options.protocol(),
-                            hosted(cluster, options),
+                            hosted,
                             disk,
                             network.transport(id, runtime.newLoop("wire")),
                             runtime,
                             cluster.signer(id),
                             new Ed25519Verifier(),
-                            new RunningNode.ProcessFacts(false, true, Collections::emptySortedMap, failure::complete)));
+                            new RunningNode.ProcessFacts(
+                                    false, true, Collections::emptySortedMap, spareHeap, failure::complete)));
         } catch (StartRefused | RuntimeException | Error e) {
             NodeShutdown.closeEach(runtime, disk::abandon);
             throw e;

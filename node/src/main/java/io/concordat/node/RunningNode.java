@@ -293,10 +293,6 @@ public final class RunningNode extends HostedNode {
             long spareHeapBytes,
             Consumer<String> onFailure)
             implements HostSetup.NodeFacts {
-        ProcessFacts(
-                boolean tls, boolean sync, Supplier<SortedMap<String, Long>> refusals, Consumer<String> onFailure) {
-            this(tls, sync, refusals, 0, onFailure);
-        }
 
         @Override
         public double cpuSeconds() {

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotWriter {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
     private static final int REST = 4;
+    private static final long SLICE_NANOS = 100_000_000;
 
     private final SnapshotStore store;
     private final Executor pool;
@@ -103,8 +104,8 @@ public final class SnapshotWriter {
             } else if (replaced) {
                 refuse(writing, began, "a newer state has replaced the one at " + index);
             } else {
-                long pause = hurried ? 0 : (writing.written() - before) * 1_000_000_000L / bytesPerSecond;
-                timers.schedule(pause, () -> pool.execute(() -> step(writing, index, began)));
+                long pause = (writing.written() - before) * 1_000_000_000L / bytesPerSecond;
+                after(pause, () -> pool.execute(() -> step(writing, index, began)));
             }
         } catch (IOException | RuntimeException e) {
             if (stopped) {
@@ -115,6 +116,13 @@ public final class SnapshotWriter {
             LOG.error("the snapshot at {} could not be written; the log is kept until the next one is", index, e);
             refuse(writing, began, "the snapshot at " + index + " could not be written: " + e.getMessage());
         }
+    }
+
+    /** Waits in slices, so that {@link #hurry} also ends a pause that has begun. */
+    private void after(long nanos, Runnable task) {
+        long left = hurried || stopped ? 0 : nanos;
+        timers.schedule(
+                Math.min(left, SLICE_NANOS), left <= SLICE_NANOS ? task : () -> after(left - SLICE_NANOS, task));
     }
 
     private void refuse(WriteJob writing, long began, String reason) {
