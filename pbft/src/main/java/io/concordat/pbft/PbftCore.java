@@ -1,7 +1,6 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.GroupContext;
-import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
@@ -14,8 +13,6 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -205,79 +202,6 @@ final class PbftCore {
         /** A process may start in the middle of a view. */
         void started(long now) {
             since = now;
-        }
-    }
-
-    /**
-     * Holds the key of this replica. It refuses to sign two different statements for one phase, view and slot, and to
-     * vote in a view that the replica has left, even if the rest of the protocol has a defect. A statement that was
-     * signed before is returned unchanged. Signing is deterministic, so the protocol stays a pure function
-     * (docs/understand/adr).
-     */
-    static final class SigningGuard {
-        private final Signer signer;
-        private final GroupContext context;
-        private final int self;
-        private final Map<StatementKey, Statement> signed = new LinkedHashMap<>();
-        private long leftViewsBelow;
-        private long closedUpTo;
-
-        /** One statement may be signed for each. */
-        private record StatementKey(long index, long view, int phase) {}
-
-        SigningGuard(Signer signer, GroupContext context, int self) {
-            this.signer = signer;
-            this.context = context;
-            this.self = self;
-        }
-
-        Statement sign(Phase phase, long view, long index, Hash digest) {
-            StatementKey statementKey = statementKey(phase, view, index);
-            Statement before = signed.get(statementKey);
-            if (before != null) {
-                Invariant.check(
-                        before.digest().equals(digest) && before.index() == index, "a contradiction to " + before);
-                return before;
-            }
-            if (ofSlot(phase)) {
-                Invariant.check(view >= leftViewsBelow, "a vote in view %d, having left for %d", view, leftViewsBelow);
-            }
-            if (phase == Phase.PREPARE || phase == Phase.COMMIT || phase == Phase.CHECKPOINT) {
-                Invariant.check(index > closedUpTo, "a signature for slot %d, stable is %d", index, closedUpTo);
-            }
-            Statement statement = new Statement(phase, view, index, digest, self, Bytes.EMPTY).sign(signer, context);
-            signed(statement);
-            return statement;
-        }
-
-        /** {@code statement} is signed, now or by an earlier incarnation. */
-        void signed(Statement statement) {
-            signed.put(statementKey(statement.phase(), statement.view(), statement.index()), statement);
-            if (statement.phase() == Phase.VIEW_CHANGE || statement.phase() == Phase.NEW_VIEW) {
-                leftViewsBelow = Math.max(leftViewsBelow, statement.view());
-            }
-        }
-
-        /** A replica can enter a later view without a VIEW-CHANGE of its own. */
-        void entered(long view) {
-            leftViewsBelow = Math.max(leftViewsBelow, view);
-            signed.keySet().removeIf(p -> p.index() == 0 && p.view() < view);
-        }
-
-        /** A checkpoint at {@code index} is stable. Votes for the slots up to it are no longer needed. */
-        void close(long index) {
-            closedUpTo = Math.max(closedUpTo, index);
-            signed.keySet().removeIf(p -> p.index() > 0 && p.index() <= closedUpTo);
-        }
-
-        private static boolean ofSlot(Phase phase) {
-            return phase == Phase.PRE_PREPARE || phase == Phase.PREPARE || phase == Phase.COMMIT;
-        }
-
-        /** A replica signs one VIEW-CHANGE for a view, whatever checkpoint it names. */
-        private static StatementKey statementKey(Phase phase, long view, long index) {
-            boolean ofView = phase == Phase.VIEW_CHANGE || phase == Phase.NEW_VIEW;
-            return new StatementKey(ofView ? 0 : index, view, phase.code());
         }
     }
 }

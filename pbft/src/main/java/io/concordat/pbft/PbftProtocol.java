@@ -1,15 +1,6 @@
 package io.concordat.pbft;
 
-import io.concordat.batch.Batch;
-import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Hash;
-import io.concordat.bytes.MalformedException;
-import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.error.ErrorCode;
-import io.concordat.pbft.Certificates.CheckpointCertificate;
-import io.concordat.pbft.Certificates.Phase;
-import io.concordat.pbft.Certificates.PreparedCertificate;
-import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Body;
 import io.concordat.pbft.PbftMessage.Checkpoint;
@@ -26,12 +17,10 @@ import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.PendingRequests.Forwarded;
 import io.concordat.pbft.PendingRequests.PrimaryLatencyMonitor;
-import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.StateTransfer.PbftCompaction;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -39,10 +28,8 @@ import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
-import io.concordat.runtime.Invariant;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of PBFT (Castro and Liskov, OSDI'99, with signed messages) as a pure function of its inputs: a step takes
@@ -463,171 +450,6 @@ public final class PbftProtocol implements Protocol {
         @Override
         public void on(int sender, StateReply message) {
             recovery.received(sender, message);
-        }
-    }
-
-    /**
-     * Drops votes that come too late to matter before their signatures are checked: votes for slots that are executed
-     * here, and PREPAREs of this view for slots that are prepared. With four replicas this is every third vote, and the
-     * signature check is the largest cost of a vote. A contradiction in a late vote is found by the replicas that
-     * received it in time.
-     *
-     * <p>{@link #matters} may be called on any thread, and {@link #update} on the loop.
-     */
-    static final class LateVoteFilter implements Relevance {
-        private final PbftCore core;
-        private final SlotExecution execution;
-        private volatile Progress progress = new Progress(0, 0, 0);
-
-        private record Progress(long view, long prepared, long executed) {}
-
-        LateVoteFilter(PbftCore core, SlotExecution execution) {
-            this.core = core;
-            this.execution = execution;
-        }
-
-        @Override
-        public boolean matters(int kind, long term, long index, Bytes body) {
-            if (kind != PbftMessage.Type.VOTE.code() || body.isEmpty()) {
-                return true;
-            }
-            Progress now = progress;
-            boolean prepare = body.get(0) == Phase.PREPARE.code();
-            return index > now.executed() && !(prepare && term == now.view() && index <= now.prepared());
-        }
-
-        void update() {
-            Progress before = progress;
-            long view = core.view.number();
-            long executed = execution.executed();
-            long prepared = view == before.view() ? Math.max(before.prepared(), executed) : executed;
-            Slot next = core.slots.find(prepared + 1);
-            while (next != null && Slot.ofView(next.ownCommit(), view)) {
-                prepared++;
-                next = core.slots.find(prepared + 1);
-            }
-            if (view != before.view() || prepared != before.prepared() || executed != before.executed()) {
-                progress = new Progress(view, prepared, executed);
-            }
-        }
-    }
-
-    /** Restores a replica from its records after a restart. */
-    private static final class Restoration implements PbftRecords.Reader {
-        private final PbftCore core;
-        private final Checkpoints checkpoints;
-        private final ViewChanger changer;
-        private final PbftCompaction compaction;
-        private @Nullable NewView begun;
-
-        Restoration(PbftCore core, Checkpoints checkpoints, ViewChanger changer, PbftCompaction compaction) {
-            this.core = core;
-            this.compaction = compaction;
-            this.checkpoints = checkpoints;
-            this.changer = changer;
-        }
-
-        void restore(ProtocolStart start) {
-            for (RecordOp.Put record : start.ownMessages()) {
-                try {
-                    PbftRecords.read(record, start.limits(), this);
-                } catch (MalformedException | BadSignatureException e) {
-                    throw new Invariant.Violation("an own record cannot be read back: " + e.getMessage());
-                }
-            }
-            NewView view = begun;
-            if (view != null && view.statement().view() == core.view.number()) {
-                for (Statement proposal : view.proposals()) {
-                    if (core.slots.inWindow(proposal.index())
-                            && core.slots.at(proposal.index()).proposalOf(proposal.view()) == null) {
-                        core.slots.at(proposal.index()).accept(proposal);
-                    }
-                }
-            }
-        }
-
-        private void own(@Nullable Statement statement) {
-            if (statement != null && statement.signer() == core.self) {
-                core.guard.signed(statement);
-            }
-        }
-
-        @Override
-        public void accepted(Statement proposal, @Nullable Statement prepare) {
-            if (!core.slots.inWindow(proposal.index())) {
-                return;
-            }
-            Slot slot = core.slots.at(proposal.index());
-            slot.accept(proposal);
-            own(proposal);
-            own(prepare);
-            if (prepare != null) {
-                slot.ownPrepare(prepare);
-            }
-        }
-
-        @Override
-        public void body(Batch batch, Hash digest) {
-            if (core.slots.inWindow(batch.index())) {
-                Slot slot = core.slots.at(batch.index());
-                slot.hold(digest, batch);
-                slot.stored(digest);
-            }
-        }
-
-        @Override
-        public void otherBody(Batch batch) {
-            if (core.slots.inWindow(batch.index())) {
-                core.slots.at(batch.index()).hold(batch.digest(core.context), batch);
-            }
-        }
-
-        @Override
-        public void prepared(PreparedCertificate certificate, Statement commit) {
-            if (!core.slots.inWindow(certificate.index())) {
-                return;
-            }
-            Slot slot = core.slots.at(certificate.index());
-            slot.prepared(certificate);
-            own(commit);
-            slot.ownCommit(commit, 0);
-        }
-
-        @Override
-        public void checkpoint(Checkpoint own) {
-            if (own.index() > core.slots.low()) {
-                own(own.statement());
-                checkpoints.restored(own);
-            }
-        }
-
-        @Override
-        public void viewChange(ViewChange own) {
-            own(own.statement());
-            if (own.statement().view() == core.view.number()) {
-                changer.restored(own);
-            }
-        }
-
-        @Override
-        public void newView(NewView view) {
-            own(view.statement());
-            if (view.statement().view() == core.view.number()) {
-                begun = view;
-                changer.restored(view);
-            }
-        }
-
-        @Override
-        public void marked(CheckpointCertificate certificate) {
-            compaction.restored(certificate);
-        }
-
-        @Override
-        public void stable(CheckpointCertificate certificate) {
-            checkpoints.restored(certificate);
-            core.slots.raise(certificate.index());
-            core.guard.close(certificate.index());
         }
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftCore.SigningGuard;
 import io.concordat.runtime.Invariant;
 import org.junit.jupiter.api.Test;
 
