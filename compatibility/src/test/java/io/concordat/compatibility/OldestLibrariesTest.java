@@ -48,7 +48,8 @@ class OldestLibrariesTest {
                 .anyMatch(reference -> reference.owner().startsWith("io/netty/"))
                 .filteredOn(Predicate.not(new Linkage()::links))
                 // These are used only where the newer library is.
-                .filteredOn(reference -> !reference.toString().matches(".*(Boot4Health|InputLimits|PrometheusExport.Current).*"))
+                .filteredOn(reference ->
+                        !reference.toString().matches(".*(Boot4Health|InputLimits|PrometheusExport.Current).*"))
                 .isEmpty();
     }
 

@@ -1,0 +1,17 @@
+package io.concordat.spring;
+
+import io.concordat.spring.internal.ClientConfiguration;
+import io.concordat.spring.internal.MemberConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Import;
+
+/**
+ * Provides a {@link io.concordat.api.Node} for {@code concordat.member.*}, and a {@link
+ * io.concordat.remote.ConcordatClient} for {@code concordat.client.*} or for the member's cluster. Without these
+ * properties, or with {@code concordat.enabled=false}, it does nothing.
+ */
+@AutoConfiguration
+@ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+@Import({MemberConfiguration.class, ClientConfiguration.class})
+public final class ConcordatAutoConfiguration {}

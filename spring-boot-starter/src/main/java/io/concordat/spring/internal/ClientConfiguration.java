@@ -1,0 +1,47 @@
+package io.concordat.spring.internal;
+
+import io.concordat.api.Node;
+import io.concordat.remote.ConcordatClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Provides the client. A member of a cluster gets one too, for locks, counters and rate limits. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties({MemberProperties.class, ClientProperties.class})
+public final class ClientConfiguration {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** It depends on the nodes so that it is closed first: it releases its locks while the member still votes. */
+    @Bean
+    @ConditionalOnMissingBean
+    @Conditional(Configured.class)
+    ConcordatClient concordatClient(ClientProperties client, MemberProperties member, List<Node> unusedNodes) {
+        String file = client.file();
+        String clusterFile = client.clusterFile();
+        Path identity = file == null ? member.home().resolve("client.toml") : Path.of(file.strip());
+        Path cluster = clusterFile == null ? identity.resolveSibling("cluster.toml") : Path.of(clusterFile.strip());
+        return ConcordatClient.connect(identity, cluster, Objects.requireNonNullElse(client.timeout(), TIMEOUT));
+    }
+
+    static final class Configured implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata bean) {
+            Environment properties = context.getEnvironment();
+            String mode = properties.getProperty("concordat.member.mode", "cluster");
+            return properties.containsProperty("concordat.client.file")
+                    || (properties.containsProperty("concordat.member.directory")
+                            && mode.strip().equalsIgnoreCase("cluster"));
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.concordat.spring.internal;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+
+/** Described in {@code spring-configuration-metadata.json}. A misspelt name stops the start. */
+@ConfigurationProperties(prefix = "concordat.client", ignoreUnknownFields = false)
+record ClientProperties(@Nullable String file, @Nullable String clusterFile, @Nullable Duration timeout) {
+    ClientProperties {
+        if (file != null && file.isBlank()) {
+            throw new IllegalArgumentException("concordat.client.file is empty: name a client.toml");
+        }
+        if (timeout != null && timeout.toMillis() < 1) {
+            throw new IllegalArgumentException("concordat.client.timeout must be at least 1ms, not " + timeout);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.concordat.spring.internal;
+
+import io.concordat.Concordat;
+import io.concordat.NodeBuilder;
+import io.concordat.api.Node;
+import io.concordat.api.StateMachine;
+import io.concordat.error.StartRefused;
+import io.concordat.spring.HostedMachine;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/** Starts the member. Spring closes it after the web server and after the beans that use it. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties({MemberProperties.class, ClientProperties.class})
+public final class MemberConfiguration {
+    /** Never lazy: the other members need this one, also before its first request. */
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMissingBean
+    @Conditional(Configured.class)
+    Node concordatNode(
+            MemberProperties member,
+            ClientProperties client,
+            List<HostedMachine> hosted,
+            Map<String, StateMachine> machines,
+            ApplicationContext context)
+            throws StartRefused {
+        NodeBuilder builder =
+                switch (member.mode()) {
+                    case CLUSTER -> Concordat.node(member.home());
+                    case SINGLE -> Concordat.node(member.home()).raft("single=localhost:0");
+                    case IN_MEMORY -> Concordat.inMemory();
+                };
+        hosted.forEach(machine -> builder.host(machine.group(), machine.machines()));
+        machines.forEach(builder::host);
+        Duration timeout = client.timeout();
+        if (timeout != null) {
+            builder.set("client.timeout", timeout.toMillis() + "ms");
+        }
+        member.settings().forEach(builder::set);
+        // Only a restart repairs a failed node, and the liveness probe asks for one.
+        return builder.onFailure(reason -> AvailabilityChangeEvent.publish(context, reason, LivenessState.BROKEN))
+                .start();
+    }
+
+    static final class Configured extends AnyNestedCondition {
+        Configured() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnProperty("concordat.member.directory")
+        static final class HasDirectory {}
+
+        @ConditionalOnProperty("concordat.member.mode")
+        static final class HasMode {}
+    }
+}

@@ -1,0 +1,176 @@
+package io.concordat.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Node;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.PortAllocator;
+import io.concordat.remote.ConcordatClient;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+
+@Timeout(90)
+class StarterTest {
+    private static final ApplicationContextRunner APPLICATION = new ApplicationContextRunner()
+            .withConfiguration(
+                    AutoConfigurations.of(ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                            .filter(name -> name.startsWith("io.concordat."))
+                            .map(name -> ClassUtils.resolveClassName(name, null))
+                            .toArray(Class<?>[]::new)));
+    private static final ApplicationContextRunner WITH_MACHINE =
+            APPLICATION.withBean(HostedMachine.class, () -> new HostedMachine("sum", Sum::new));
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void withoutPropertiesOrSwitchedOffThereAreNoBeans() {
+        for (ApplicationContextRunner off :
+                List.of(APPLICATION, member().withPropertyValues("concordat.enabled=false"))) {
+            off.run(context -> assertThat(context)
+                    .doesNotHaveBean(Node.class)
+                    .doesNotHaveBean(ConcordatClient.class)
+                    .doesNotHaveBean(HealthIndicator.class));
+        }
+    }
+
+    @Test
+    void aMemberAndAClientServeAndReportHealthAndMetrics() throws Exception {
+        init(1);
+        APPLICATION
+                .withPropertyValues("concordat.client.file=" + directory.resolve("client.toml"))
+                .run(client -> {
+                    assertThat(client).doesNotHaveBean(Node.class);
+                    member().run(member -> {
+                        assertThat(Sum.add(member.getBean(Node.class), "sum", 5))
+                                .isEqualTo(5);
+                        assertThat(count(member)).isEqualTo(1);
+                        assertThat(count(client)).isEqualTo(2);
+                        await(() -> health(member).getStatus().equals(Status.UP));
+                        await(() -> health(client).getStatus().equals(Status.UP));
+                        assertThat(meters(member)
+                                        .get("concordat.leader")
+                                        .tag("group", "sum")
+                                        .gauge()
+                                        .value())
+                                .isEqualTo(1);
+                        assertThat(meters(client)
+                                        .get("concordat.client.reachable")
+                                        .gauge()
+                                        .value())
+                                .isEqualTo(1);
+                    });
+                    assertThat(health(client).getStatus()).isEqualTo(Status.DOWN);
+                });
+    }
+
+    @Test
+    void aMemberWithoutAQuorumStartsAndIsOutOfService() throws Exception {
+        init(3);
+        member().run(context -> {
+            assertThat(health(context).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+            assertThat(health(context).getDetails().get("conditions"))
+                    .asString()
+                    .contains("group sum: no-quorum");
+        });
+    }
+
+    @Test
+    void aSingleMemberIsClosedWithTheContextAndKeepsItsState() {
+        for (long expected : List.of(2L, 4L)) {
+            APPLICATION
+                    .withBean("total", Sum.class, Sum::new)
+                    .withPropertyValues("concordat.member.mode=single", "concordat.member.directory=" + directory)
+                    .run(context -> assertThat(Sum.add(context.getBean(Node.class), "total", 2))
+                            .isEqualTo(expected));
+        }
+    }
+
+    @Test
+    void underSpringBoot4TheIndicatorHasItsType() {
+        WITH_MACHINE
+                .withClassLoader(new FilteredClassLoader(HealthIndicator.class))
+                .withPropertyValues("concordat.member.mode=in-memory")
+                .run(context -> {
+                    context.getBean(Node.class).close();
+                    var indicator = context.getBean(org.springframework.boot.health.contributor.HealthIndicator.class);
+                    assertThat(indicator.health().getStatus().getCode()).isEqualTo("DOWN");
+                });
+    }
+
+    @Test
+    void aWrongPropertyStopsTheStartAndIsNamed() {
+        refused("concordat.member.directry", "concordat.member.directry=x");
+        refused("concordat.member.directory is empty", "concordat.member.directory=");
+        refused("concordat.client.timeout must be", "concordat.client.timeout=0s");
+        refused("client.timeot", "concordat.member.mode=in-memory", "concordat.member.settings.client.timeot=1s");
+    }
+
+    private static void refused(String cause, String... properties) {
+        WITH_MACHINE
+                .withPropertyValues(properties)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(cause));
+    }
+
+    private void init(int nodes) throws Exception {
+        new ClusterInit(
+                        directory,
+                        "raft",
+                        nodes,
+                        List.of("127.0.0.1"),
+                        PortAllocator.freeRun(10 * nodes),
+                        Map.of("groups", "sum"),
+                        false)
+                .write();
+    }
+
+    private ApplicationContextRunner member() {
+        return WITH_MACHINE.withPropertyValues(
+                "concordat.member.directory=" + directory.resolve("node-1"), "concordat.client.timeout=40s");
+    }
+
+    private static long count(ApplicationContext context) {
+        return context.getBean(ConcordatClient.class)
+                .counters()
+                .add("calls", 1)
+                .join()
+                .orThrow();
+    }
+
+    private static Health health(ApplicationContext context) {
+        return context.getBean(HealthIndicator.class).health();
+    }
+
+    private static MeterRegistry meters(ApplicationContext context) {
+        MeterRegistry registry = new SimpleMeterRegistry();
+        context.getBean(MeterBinder.class).bindTo(registry);
+        return registry;
+    }
+
+    /** The timeout of the test ends the wait. */
+    private static void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            assertThat(Thread.interrupted()).as("timed out").isFalse();
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+}
