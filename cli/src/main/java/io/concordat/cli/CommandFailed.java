@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A command that ends with an error: its code, what happened, what would have been right, what to do next. */
@@ -40,7 +41,7 @@ public final class CommandFailed extends RuntimeException {
     }
 
     public CommandFailed(String code, String message, String expected, String next, int exit) {
-        super(message.startsWith(code + ": ") ? message.substring(code.length() + 2) : message);
+        super(message.replaceFirst("^(?:" + Pattern.quote(code) + ": ){1,3}", ""));
         this.code = code;
         this.expected = expected;
         this.next = next;

@@ -19,11 +19,14 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.storage.OfflineVerify.Mismatch;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,29 @@ class SnapshotFilesTest {
         try (Stream<Path> files = Files.list(data.resolve("snapshots/0"))) {
             return files.sorted().toList();
         }
+    }
+
+    @Test
+    void aManifestThatWasNamedAndSealedWithPersianDigitsIsRead() throws Exception {
+        Path data = withSnapshot(true, true);
+        List<Path> files = snapshotFiles(data);
+        Path manifest = files.get(files.size() - 1);
+        Files.move(manifest, Path.of(URI.create(manifest.toUri().toString().replace("manifest-0", "manifest-%DB%B0"))));
+        String seal = Objects.requireNonNull(DurableFiles.read(data.resolve("SEAL")))
+                .replace("manifest-0", "manifest-\u06f0");
+        String sum = DurableFiles.checksum(Bytes.wrap(seal.getBytes(StandardCharsets.ISO_8859_1)));
+        Files.writeString(data.resolve("SEAL"), seal + "crc32c " + sum + "\n");
+        assertThat(manifest).doesNotExist();
+
+        assertThat(OfflineVerify.verify(data, Limits.DEFAULTS).mismatches()).isEmpty();
+        try (StoredNode next = StoredNode.next(data)) {
+            SnapshotStore store = SnapshotStore.open(next.disk.snapshots(0));
+            assertThat(LoadedSnapshot.load(store, store.manifests().get(0))
+                            .state()
+                            .root())
+                    .isEqualTo(state.root());
+        }
+        assertThat(manifest).exists();
     }
 
     @Test

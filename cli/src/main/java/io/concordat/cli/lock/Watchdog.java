@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
  * every kind of death. It also sends signals: Java sends only two, and none to a process group.
  */
 final class Watchdog implements AutoCloseable {
-    /** Stops processes before it looks for their children, so that none is started unseen. $1 is the mark. */
+    /**
+     * Stops processes, and the groups that they lead, before it looks for their children, so that none is started
+     * unseen. $1 is the mark.
+     */
     private static final String SCRIPT =
             """
             trap '' INT TERM HUP QUIT TSTP
@@ -32,6 +35,7 @@ final class Watchdog implements AutoCloseable {
               for pid in $found $(grep -lF "$1" /proc/[0-9]*/environ | cut -d/ -f3); do
                 case "$stopped " in *" $pid "*) continue ;; esac
                 kill -s STOP -- "$pid"
+                kill -s STOP -- "-$pid" && stopped="$stopped -$pid"
                 stopped="$stopped $pid"
                 [ "$pid" -gt 0 ] && children="$children $(cat /proc/"$pid"/task/*/children || pgrep -P "$pid")"
               done
