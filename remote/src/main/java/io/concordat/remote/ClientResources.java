@@ -7,6 +7,7 @@ import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
+import io.concordat.files.ConfigKeys;
 import io.concordat.net.NettyDialer;
 import io.concordat.net.Security;
 import io.concordat.net.Security.PinnedTrust;
@@ -47,8 +48,16 @@ final class ClientResources {
         Security security = cluster.tls()
                 ? Security.tls(identity.key(), new PinnedTrust(members, Set.of(), Set.of()))
                 : Security.insecure(identity.key().publicKey());
-        this.dialer = new NettyDialer(new NettyDialer.Config(
-                cluster.id(), cluster.agreed(), identity.admin(), addresses, security, cluster.limits(), ioThreads));
+        this.dialer = new NettyDialer(
+                new NettyDialer.Config(
+                        cluster.id(),
+                        cluster.agreed(),
+                        identity.admin(),
+                        addresses,
+                        security,
+                        cluster.limits(),
+                        ioThreads),
+                ConfigKeys::same);
         this.threads = new ClientThreads();
     }
 
