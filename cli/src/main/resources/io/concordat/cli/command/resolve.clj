@@ -11,6 +11,8 @@
         repositories (if urls
                        (into {} (map-indexed (fn [i url] [(str "knossos-" (inc i)) {:url url}]) urls))
                        (:mvn/repos (deps-edn/root-deps)))
+        ;; Maven would otherwise answer from its record of a failed attempt for a day.
+        repositories (update-vals repositories #(assoc % :releases {:update :always}))
         libraries (deps/resolve-deps {:deps {(symbol group artifact) {:mvn/version version}}
                                       :mvn/repos repositories}
                                      nil)]

@@ -18,7 +18,7 @@ enum Format {
 
     private static final Pattern JSON_START = Pattern.compile("\\[?\\s*+\\{\\s*+\"[^\"]*+\"\\s*+:");
     /** A log may begin with a bracket, too, as in "[main] INFO". */
-    private static final Pattern EDN_START = Pattern.compile("[\\[(]?+[\\s,]*+(?:[{\\[\\]()^;]|#[\\w:]|\\z)");
+    private static final Pattern EDN_START = Pattern.compile("[\\[(]?+[\\s,]*+(?:[{\\])^;]|#[a-zA-Z_:]|[\\[(]{2}|\\z)");
 
     private final Notation notation;
 

@@ -10,11 +10,19 @@ import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.HistoryFile;
 import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
 import io.concordat.jepsen.model.Counter;
+import io.concordat.jepsen.model.RegisterModels.MultiRegister;
 import io.concordat.jepsen.model.RegisterModels.Register;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,13 +30,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KnossosTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
+    private static Knossos knossos;
+
+    @BeforeAll
+    static void load() {
+        knossos = new Knossos(CLASS_PATH);
+    }
+
+    @AfterAll
+    static void close() {
+        knossos.close();
+    }
+
     @ParameterizedTest
     @CsvSource({"1, VALID", "99, INVALID", "77, UNKNOWN"})
     void verdictsComeBack(long read, Validity expected) throws IOException {
-        try (Knossos knossos = new Knossos(CLASS_PATH)) {
-            assertThat(knossos.judge(new Register(0L, true), history(read), 200))
-                    .isEqualTo(expected);
-        }
+        assertThat(knossos.judge(new Register(0L, true), history(read), expected == Validity.UNKNOWN ? 200 : 60_000))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -42,9 +60,8 @@ class KnossosTest {
                 {:process 1, :type :ok, :f :read, :key 2, :value %d}
                 """
                         .formatted(first, second)));
-        try (Knossos knossos = new Knossos(CLASS_PATH)) {
-            assertThat(knossos.judge(new Register(0L, true), registers, 200)).isEqualTo(expected);
-        }
+        assertThat(knossos.judge(new Register(0L, true), registers, expected == Validity.UNKNOWN ? 200 : 60_000))
+                .isEqualTo(expected);
     }
 
     @Test
@@ -65,6 +82,38 @@ class KnossosTest {
         assertThatThrownBy(() -> Knossos.events(queue, empty))
                 .isInstanceOf(NotExpressibleException.class)
                 .hasMessageContaining("empty");
+    }
+
+    @Test
+    void nilIsTranslatedAndAProcessEndsWithAnUnknownOutcome() throws IOException {
+        History history = HistoryFile.read(
+                new StringReader("0 :invoke :write nil\n0 :info :write nil\n0 :invoke :cas [nil 1]\n0 :ok :cas true"));
+        assertThat(Knossos.events(new Register(0L, true), history))
+                .contains(":process 0, :f :write, :value :absent", ":ok, :process 1, :f :cas, :value [:absent 1]");
+    }
+
+    @Test
+    void transactionsGetLongNamesAndAnInitialValueForEveryKey() throws IOException {
+        History history = HistoryFile.read(new StringReader("0 :invoke :txn [[:w :z 1] [:r 5 nil]]"));
+        MultiRegister model = new MultiRegister(Map.of(5L, 2L), 0L);
+        assertThat(Knossos.events(model, history)).contains("[[:write :z 1] [:read 5 nil]]");
+        assertThat(Knossos.model(model, history.operations())).endsWith("{:z 0, 5 2})");
+    }
+
+    @Test
+    void aViolationNamesItsOperation() throws IOException {
+        assertThat(knossos.analyze(new Register(0L, true), history(99), 60_000)
+                        .decisive()
+                        .verdict())
+                .isEqualTo(new Verdict.Invalid(history(99).operations().get(2), "", "knossos"));
+    }
+
+    @Test
+    void aMissingLibraryIsNamed(@TempDir Path first) throws IOException {
+        Path source = Files.createDirectory(first.resolve("knossos")).resolve("linear.clj");
+        Files.writeString(source, "(ns knossos.linear (:require lost.library))");
+        assertThatThrownBy(() -> new Knossos(first + File.pathSeparator + CLASS_PATH))
+                .hasMessageContaining("lost/library");
     }
 
     private static History queue(String removed) throws IOException {

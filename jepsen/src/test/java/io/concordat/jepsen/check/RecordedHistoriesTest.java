@@ -5,22 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.HistoryFile;
-import io.concordat.jepsen.model.Models;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Histories recorded elsewhere, with verdicts others reached: -Dconcordat.histories=DIR names the directory. */
-@EnabledIfSystemProperty(named = "concordat.histories", matches = ".+")
+/** Files with known verdicts: our own small ones, and those in the directory -Dconcordat.histories, if it is given. */
 class RecordedHistoriesTest {
     private static final int SLOW = Integer.getInteger("concordat.histories.operations", 20_000);
 
-    record Entry(String file, String model, String expected, int operations) {
+    record Entry(Path file, String model, String expected, int operations) {
         @Override
         public String toString() {
             return file + " is " + expected;
@@ -28,10 +26,16 @@ class RecordedHistoriesTest {
     }
 
     static Stream<Entry> manifest() throws IOException {
-        return Files.readAllLines(directory().resolve("MANIFEST.tsv")).stream()
+        Stream<Entry> own = entries(Path.of("src/test/resources/histories"));
+        String more = System.getProperty("concordat.histories", "");
+        return more.isEmpty() ? own : Stream.concat(own, entries(Path.of(more)));
+    }
+
+    private static Stream<Entry> entries(Path directory) throws IOException {
+        return Files.readAllLines(directory.resolve("MANIFEST.tsv")).stream()
                 .skip(1)
                 .map(line -> line.split("\t", -1))
-                .map(c -> new Entry(c[0], c[1], c[2], Integer.parseInt(c[3])))
+                .map(c -> new Entry(directory.resolve(c[0]), c[1], c[2], Integer.parseInt(c[3])))
                 .filter(e -> e.operations <= SLOW);
     }
 
@@ -39,30 +43,15 @@ class RecordedHistoriesTest {
         return history.operations().stream().anyMatch(o -> !o.completed());
     }
 
-    private static Path directory() {
-        return Path.of(System.getProperty("concordat.histories", ""));
-    }
-
     @ParameterizedTest
     @MethodSource("manifest")
     void hasItsVerdict(Entry entry) throws IOException {
-        long began = System.nanoTime();
-        History history = HistoryFile.read(directory().resolve(entry.file));
-        long read = System.nanoTime();
+        Interpretation interpretation = Interpretation.builder(
+                        HistoryFile.load(entry.file, Duration.ofMinutes(1)), entry.model)
+                .build();
+        History history = interpretation.history();
         assertThat(history.invocations()).isEqualTo(entry.operations);
-        Judgement judgement = Checker.standard()
-                .judge(
-                        Models.named(entry.model, history.notation(), null),
-                        history,
-                        SearchBudget.of(TimeUnit.SECONDS.toNanos(60)));
-        System.out.printf(
-                "%-70s %-8s %8d read %.3f judged %.3f s %s%n",
-                entry.file,
-                judgement.validity(),
-                entry.operations,
-                (read - began) / 1e9,
-                (System.nanoTime() - read) / 1e9,
-                judgement.engines());
+        Judgement judgement = interpretation.judge(SearchBudget.of(TimeUnit.SECONDS.toNanos(60)));
         boolean mayBeUnknown = entry.model.equals("counter") && entry.operations >= 10_000 && indeterminate(history);
         if (!(mayBeUnknown && judgement.validity() == Judgement.Validity.UNKNOWN)) {
             assertThat(judgement.validity().name()).isEqualToIgnoringCase(entry.expected);

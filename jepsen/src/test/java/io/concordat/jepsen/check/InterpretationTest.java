@@ -1,0 +1,117 @@
+package io.concordat.jepsen.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.jepsen.check.Checker.Judgement.Validity;
+import io.concordat.jepsen.history.History.MalformedHistoryException;
+import io.concordat.jepsen.history.HistoryFile;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Histories are written as "F; ARGUMENT; RESULT", one operation after another, separated by slashes. */
+class InterpretationTest {
+    private static Interpretation.Builder history(String model, String operations) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String operation : operations.split(" / ", -1)) {
+            String[] parts = operation.split("; ", -1);
+            String start = "{:process 0 :f :" + parts[0] + " :type ";
+            text.append(start + ":invoke :value " + parts[1] + "}");
+            text.append(start + (parts[2].equals("fail") ? ":fail" : ":ok :value " + parts[2]) + "}");
+        }
+        return Interpretation.builder(HistoryFile.load(new StringReader(text.toString())), model);
+    }
+
+    private static SearchBudget budget() {
+        return SearchBudget.of(TimeUnit.MINUTES.toNanos(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            cas-register   | true  | INVALID | cas; [0 [0 3]]; [0 [0 3]]
+            cas-register   | true  | VALID   | write; [0 1]; [0 1] / write; [1 2]; [1 2] / read; [0 nil]; [0 1]
+            cas-register   | true  | VALID   | read; [0 nil]; fail / cas; [[1 2] [nil 3]]; [[1 2] [nil 3]]
+            cas-register   | false | VALID   | cas; [0 1]; [0 1] / cas; [1 nil]; [1 nil] / cas; [nil 2]; [nil 2]
+            cas-register   | false | VALID   | write; [0 1]; [0 1] / cas; [[0 1] [2 3]]; [[0 1] [2 3]]
+            register       | false | INVALID | write; [0 1]; [0 1] / write; [1 2]; [1 2] / read; nil; [0 1]
+            register       | false | VALID   | write; nil; 4 / read; nil; 4
+            register       | false | INVALID | write; nil; nil / read; nil; 0
+            multi-register | false | VALID   | txn; [[:w :x 1] [:r :y nil]]; [[:w :x 1] [:r :y 0]]
+            multi-register | true  | INVALID | read; [7 [[:r :y nil]]]; [7 [[:r :y 0]]]
+            kv             | false | VALID   | put; 1; 1 / get; nil; 1
+            kv             | false | INVALID | put; 1; 1 / get; nil; 2
+            mutex          | true  | VALID   | acquire; [0 nil]; [0 nil] / acquire; [1 nil]; [1 nil]
+            fenced-mutex   | false | INVALID | acquire; [0 1]; [[0 1] 1] / acquire; [1 1]; [[1 1] 2]
+            set            | true  | VALID   | add; [0 5]; [0 5] / read; [0 nil]; [5]
+            """)
+    void pairsAreKeysUnlessTheyAreValues(String model, boolean keyed, Validity verdict, String operations)
+            throws IOException {
+        Interpretation read = history(model, operations).build();
+        assertThat(read.independent()).isEqualTo(keyed);
+        assertThat(read.judge(budget()).validity()).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            register       | read; nil; 0                                  | --initial nil the history is invalid
+            cas-register   | cas; [nil 1]; [nil 1]                         | --initial nil the history is valid
+            register       | read; [1 nil]; [1 0]                          | --initial 0 the history is valid
+            multi-register | txn; [[:r :z nil]]; [[:r :z 0]]               | --initial nil the history is invalid
+            register       | write; [1 2]; [1 2] / read; [1 nil]; [1 nil]  | --nil absent the history is invalid
+            owner-mutex    | acquire; [0 1]; [0 1] / acquire; [1 1]; [1 1] | --independent no the history is invalid
+            register       | read; nil; fail                               | no operation succeeded
+            """)
+    void aNoteNamesWhatTheVerdictDependsOn(String model, String operations, String note) throws IOException {
+        assertThat(notes(history(model, operations))).singleElement().asString().contains(note);
+    }
+
+    @Test
+    void thereIsNoNoteWhenNoDefaultMatters() throws IOException {
+        assertThat(notes(history("register", "write; 0; 0 / read; nil; 0"))).isEmpty();
+        assertThat(notes(history("register", "read; nil; 0").initial("0"))).isEmpty();
+    }
+
+    private static List<String> notes(Interpretation.Builder choices) {
+        Interpretation read = choices.build();
+        return read.notes(read.judge(budget()).validity(), budget());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kv, put, get", "set, add, read", "counter, add, read", "fifo-queue, enqueue, dequeue"})
+    void anAbsentResultFitsOnlyAnEmptyObject(String model, String update, String query) throws IOException {
+        String nothing = query + "; nil; nil";
+        assertThat(Stream.of(history(model, nothing), history(model, update + "; 1; nil / " + nothing))
+                        .map(choices -> choices.nilIsAbsent(true)
+                                .build()
+                                .judge(budget())
+                                .validity()))
+                .containsExactly(Validity.VALID, Validity.INVALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            read; [0 nil]; [0 1] / write; 1; 1 | --independent no
+            read; [0 nil]; [1 1]               | the key of the call
+            read; nil; 5 / add; 1; 1           | no operation :add
+            """)
+    void whatDoesNotFitIsRefused(String operations, String cause) {
+        assertThatThrownBy(() -> history("register", operations).build())
+                .isInstanceOf(MalformedHistoryException.class)
+                .hasMessageContaining(cause);
+    }
+}
