@@ -1,41 +1,65 @@
 #!/usr/bin/env bash
-# Time, one JVM each: the etcd logs together at most 2 s; locks and counters without lost answers of 10k operations 0.5 s, of
-# 100k 3 s with 512 MB, the fenced lock of 1M (where there is one) 15 s with 2 GB; counters with lost adds as far as they get.
+# Reads and checks generated histories of ten clients: 100,000 operations (registers: 20,000) within 3 s and 512 MiB, and
+# 1,000,000 (times the scale) within 15 s and 2 GiB. Each figure is the median of three runs, each in a new JVM.
 . "$(dirname "$0")/lib.sh"
-HISTORIES=${HISTORIES:-$ROOT/../shared/histories}
-RUNS=$(scaled 3 1)
 
-# seconds HEAP MODEL FILE...: the sum of the seconds of one call
-seconds() {
-  local heap=$1 model=$2
-  shift 2
-  JAVA_TOOL_OPTIONS="-Xmx$heap" "$CONCORDAT" jepsen check "$@" --model "$model" -o json 2> /dev/null \
-    | sed -nE 's/.*"seconds":([0-9.]+).*/\1/p' | awk '{ s += $1 } END { print s }'
+# generate MODEL OPERATIONS: a valid history. Each operation takes effect at a random moment between its call and its return.
+generate() {
+  awk -v model="$1" -v total="$2" '
+    function event(type, value) { printf "{:process %d, :type :%s, :f :%s, :value %s}\n", p, type, f[p], value }
+    function call(reads) {
+      if (model == "fenced-mutex") { f[p] = holder == p ? "release" : "acquire"; result[p] = p }
+      else if (model == "counter") { f[p] = reads ? "read" : "add"; result[p] = reads ? "nil" : 1 }
+      else {
+        key[p] = int(calls / 200); f[p] = reads ? "read" : "write"
+        result[p] = "[" key[p] " " (reads ? "nil" : int(rand() * 5)) "]"
+      }
+      event("invoke", result[p])
+    }
+    function execute() {
+      if (f[p] == "acquire") { if (holder) return 0; holder = p; result[p] = "[" p " " (++count) "]" }
+      else if (f[p] == "release") holder = 0
+      else if (f[p] == "add") count++
+      else if (f[p] == "write") stored[key[p]] = result[p]
+      else if (model == "counter") result[p] = count + 0
+      else if (key[p] in stored) result[p] = stored[key[p]]
+      return 1
+    }
+    BEGIN {
+      srand(1)
+      while (calls < total) {
+        p = 1 + int(rand() * 10)
+        if (phase[p] == 0) { call(rand() < 0.5); calls++; phase[p] = 1 }
+        else if (phase[p] == 1) phase[p] += execute()
+        else { event("ok", result[p]); phase[p] = 0 }
+      }
+    }'
 }
 
-# within NAME LIMIT HEAP MODEL FILE...: the median of several runs
+# measure HEAP MODEL: the seconds of each run; fails unless the verdict is valid
+measure() {
+  local line
+  for _ in $(seq "$(scaled 3 1)"); do
+    line=$(JAVA_TOOL_OPTIONS="-Xmx$1" "$CONCORDAT" jepsen check "$WORK/history.edn" --model "$2" -o json) || return 1
+    json seconds <<< "$line"
+  done
+}
+
+# within SECONDS HEAP MODEL OPERATIONS
 within() {
-  local name=$1 limit=$2 heap=$3 model=$4 i median
-  shift 4
-  measure() { for i in $(seq "$RUNS"); do seconds "$heap" "$model" "$@"; done; }
-  once "$name" measure "$@"
-  median=$(sort -g "$STATE/$name" | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }')
-  STATISTICS="$STATISTICS,\"$name\":$median"
-  [ "$limit" = - ] || expect "$name: $median s, at most $limit s" awk -v m="$median" -v l="$limit" 'BEGIN { exit !(m != "" && m <= l) }'
+  local name=$3-$4 median
+  generate "$3" "$4" > "$WORK/history.edn"
+  expect "$name is valid" step "$name" measure "$2" "$3"
+  [ -f "$STATE/$name" ] || return
+  median=$(percentile 50 < "$STATE/$name")
+  FIGURES="$FIGURES,\"$name\":$median"
+  expect "$name: $median s, at most $1 s" awk -v m="$median" -v l="$1" 'BEGIN { exit !(m != "" && m <= l) }'
 }
 
-STATISTICS=""
+FIGURES=""
 await_quiet
-within etcd 2 512m cas-register "$HISTORIES"/porcupine/etcd_*.log
-while IFS=$'\t' read -r file model expected ops _ _ info _; do
-  case $file in generated/*) ;; *) continue ;; esac
-  [ "$ops" -le "$(scaled 1000100 11000)" ] || continue
-  limit=-
-  heap=512m
-  if [ "$model" != counter ] || [ "$info" = 0 ]; then
-    if [ "$ops" -gt 900000 ]; then limit=15; elif [ "$ops" -gt 90000 ]; then limit=3; elif [ "$ops" -gt 9000 ]; then limit=0.5; fi
-  fi
-  [ "$ops" -gt 900000 ] && heap=2g
-  within "$(basename "$file" | sed 's/\.edn.*//')" "$limit" "$heap" "$model" "$HISTORIES/$file"
-done < <(tail -n +2 "$HISTORIES/MANIFEST.tsv")
-finish "{${STATISTICS#,}}"
+within 3 512m counter 100000
+within 3 512m fenced-mutex 100000
+within 3 512m register 20000
+within 15 2g fenced-mutex "$(scaled 1000000 10000)"
+finish "{${FIGURES#,}}"

@@ -1,26 +1,25 @@
 #!/usr/bin/env bash
-# Histories of three register runs, judged by the native checker and by the true Knossos: the same verdicts. Knossos is no
-# part of Concordat: CONCORDAT_KNOSSOS is its class path. Without it only the native verdicts are shown, and the row says so.
+# Three register runs of 60 s are valid for the native checker and for Knossos. With one changed read they are invalid for both.
+# Knossos is downloaded at its first use, unless CONCORDAT_KNOSSOS names its class path.
 . "$(dirname "$0")/lib.sh"
-TIME=$(scaled 60 15)
 
-one() {
-  rm -rf "$STATE/$1"
-  "$CONCORDAT" jepsen run --protocol raft --workload register --nemesis "$1" --time "${TIME}s" --out "$STATE/$1" -o json
+record() {
+  "$CONCORDAT" jepsen run --protocol raft --workload register --nemesis "$1" --time "$(scaled 60 15)s" --out "$STATE/$1" -o json >&2
 }
-# judged NEMESIS: valid, and none is undecided
-judged() {
-  local talk="$STATE/$1/talk"
-  "$CONCORDAT" jepsen check "$STATE/$1/history.edn" --model cas-register --checker "$CHECKER" -o json 2> "$talk" \
-    || { cat "$talk" >&2; return 1; }
-  [ "$CHECKER" = native ] || grep 'knossos says valid' "$talk" >&2
+
+# both_say true|false FILE
+both_say() {
+  local line
+  line=$("$CONCORDAT" jepsen check "$2" --model cas-register --initial 0 --checker both -o json)
+  [ "$(jq -c '[.valid, .knossos]' <<< "$line")" = "[$1,$1]" ]
 }
-CHECKER=native
-[ -n "${CONCORDAT_KNOSSOS:-}" ] && CHECKER=both
-for nemesis in kill pause partition; do
-  expect "a run with $nemesis is valid" once "run-$nemesis" one "$nemesis"
-  expect "$CHECKER judge its history" once "check-$nemesis" judged "$nemesis"
+
+"$CONCORDAT" jepsen check "$ROOT/jepsen/src/test/resources/histories/run" --model cas-register --checker knossos >&2 || exit
+for nemesis in ${NEMESES:-kill pause partition}; do
+  expect "a run with $nemesis is valid" record "$nemesis"
+  expect "both accept its history" both_say true "$STATE/$nemesis"
+  awk '!changed && /:type :ok/ && /:f :read/ { changed = sub(/:value [^,}]*/, ":value -1") } 1' \
+    "$STATE/$nemesis/history.edn" > "$STATE/$nemesis.edn"
+  expect "both refute a changed read" both_say false "$STATE/$nemesis.edn"
 done
-[ "$CHECKER" = both ] || say "NOT SHOWN: CONCORDAT_KNOSSOS is not set, so only this checker has judged these"
-expect "knossos has judged" test "$CHECKER" = both
-finish "{\"checker\":\"$CHECKER\",\"histories\":3}"
+finish '{"checker":"both"}'

@@ -36,7 +36,7 @@ public final class RegisterZones implements Decider {
                 if (zones.putIfAbsent(value, new Zone(o)) != null) {
                     return Optional.empty();
                 }
-            } else if (!o.f().equals("read") || o.result() == null) {
+            } else if (!o.f().equals("read")) {
                 return Optional.empty();
             }
         }
@@ -50,10 +50,29 @@ public final class RegisterZones implements Decider {
             }
         }
         // An indeterminate write that was never read need not have happened.
-        return Optional.of(ordered(zones.values().stream()
+        Verdict verdict = ordered(zones.values().stream()
                 .filter(zone -> !zone.reads.isEmpty() || (zone.write != null && zone.write.required()))
                 .sorted(Comparator.comparingInt(Zone::from))
-                .toList()));
+                .toList());
+        return Optional.of(verdict instanceof Verdict.Valid valid ? withReadsOfAnyValue(valid, problem) : verdict);
+    }
+
+    /** A read without a result fits anywhere. It goes before the first operation that was called after its return. */
+    private Verdict withReadsOfAnyValue(Verdict.Valid valid, Problem<?> problem) {
+        List<Operation> reads = problem.operations().stream()
+                .filter(o -> o.f().equals("read") && o.result() == null)
+                .sorted(Comparator.comparingInt(Operation::returned))
+                .toList();
+        List<Operation> order = new ArrayList<>();
+        int next = 0;
+        for (Operation o : valid.order()) {
+            while (next < reads.size() && reads.get(next).returned() < o.called()) {
+                order.add(reads.get(next++));
+            }
+            order.add(o);
+        }
+        order.addAll(reads.subList(next, reads.size()));
+        return new Verdict.Valid(order, name());
     }
 
     private Verdict ordered(List<Zone> zones) {

@@ -35,7 +35,9 @@ final class CallEvents {
                 throw lines.expected(FORM);
             }
             long process = lines.process(event.group(1));
-            String rest = line.substring(event.end()).strip();
+            String rest = TextDecoder.intact(line, lines.number())
+                    .substring(event.end())
+                    .strip();
             if (event.group(2).equals("call")) {
                 Matcher call = CALL.matcher(rest);
                 if (!call.matches()) {

@@ -32,6 +32,7 @@ public final class EdnReader {
     private final char[] buffer;
     private int at;
     private int filled;
+    private char last;
     private long line;
     private int depth;
     /** The estimated size of the outermost value that is being read. */
@@ -98,6 +99,10 @@ public final class EdnReader {
         int c = peek();
         if (c != END) {
             at++;
+            if (c == TextDecoder.MARK && flaw == null && !Character.isHighSurrogate(last)) {
+                flaw = new EdnException(TextDecoder.refusal(line));
+            }
+            last = (char) c;
             line += c == '\n' ? 1 : 0;
         }
         return c;

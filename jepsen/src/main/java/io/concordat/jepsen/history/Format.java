@@ -20,6 +20,9 @@ enum Format {
     /** A log may begin with a bracket, too, as in "[main] INFO". */
     private static final Pattern EDN_START = Pattern.compile("[\\[(]?+[\\s,]*+(?:[{\\])^;]|#[a-zA-Z_:]|[\\[(]{2}|\\z)");
 
+    /** Archives, UTF-32 and test.jepsen have a zero among so many characters. */
+    private static final int SIGNATURE = 100;
+
     private final Notation notation;
 
     Format(Notation notation) {
@@ -36,6 +39,10 @@ enum Format {
         }
         if (lines.stream().anyMatch(LogEvents::isEvent)) {
             return LOG;
+        }
+        if (head.lastIndexOf(0, SIGNATURE) >= 0) {
+            throw new MalformedHistoryException(
+                    "it is binary, not text in UTF-8; of a Jepsen run, give the directory or history.edn");
         }
         String text = String.join("\n", lines);
         if (JSON_START.matcher(text).lookingAt()) {

@@ -61,7 +61,7 @@ public final class HistoryFile {
     }
 
     static Recording load(InputStream raw, Duration limit) throws IOException {
-        try (Reader text = new StrictDecoder(raw)) {
+        try (Reader text = new TextDecoder(raw)) {
             return parse(new LimitedReader(text, TimeUnit.NANOSECONDS.convert(limit)));
         } catch (EOFException e) {
             throw new EOFException("the gzip data is cut off");

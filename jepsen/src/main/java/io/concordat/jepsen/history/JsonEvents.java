@@ -105,7 +105,7 @@ final class JsonEvents {
                 Map<Keyword, @Nullable Object> entries = new LinkedHashMap<>();
                 while (in.nextToken() != JsonToken.END_OBJECT) {
                     countToken();
-                    Keyword name = Keyword.of(in.currentName());
+                    Keyword name = Keyword.of(text());
                     in.nextToken();
                     entries.put(name, value());
                 }
@@ -115,7 +115,7 @@ final class JsonEvents {
             case VALUE_NUMBER_FLOAT -> in.isNaN() ? Double.valueOf(in.getDoubleValue()) : decimal(in.getDecimalValue());
             case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
             case VALUE_NULL -> null;
-            default -> in.getText();
+            default -> text();
         };
     }
 
@@ -127,6 +127,10 @@ final class JsonEvents {
         }
         double near = exact.doubleValue();
         return Double.isFinite(near) && BigDecimal.valueOf(near).compareTo(exact) == 0 ? Double.valueOf(near) : exact;
+    }
+
+    private String text() throws IOException {
+        return TextDecoder.intact(in.getText(), in.currentLocation().getLineNr());
     }
 
     private void countToken() throws IOException {

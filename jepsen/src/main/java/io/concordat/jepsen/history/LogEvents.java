@@ -72,7 +72,7 @@ final class LogEvents {
         if (column.isEmpty()) {
             throw lines.expected("PROCESS :TYPE :F VALUE");
         }
-        return EventCollector.name(column.replace("\"", ""));
+        return EventCollector.name(TextDecoder.intact(column, lines.number()).replace("\"", ""));
     }
 
     /** After :fail and :info the column may hold the reason instead of the value. */

@@ -5,7 +5,13 @@
             [knossos.linear :as linear]
             [knossos.model]
             [knossos.search :as search]
-            [knossos.wgl :as wgl]))
+            [knossos.wgl :as wgl])
+  (:import (java.util.logging Level Logger)))
+
+;; A logger forgets its level when nothing refers to it.
+(def ^:private logger (doto (Logger/getLogger "knossos") (.setLevel Level/WARNING)))
+
+(defn- now [] (quot (System/nanoTime) 1000000))
 
 (defn- heap-share []
   (let [runtime (Runtime/getRuntime)]
@@ -24,31 +30,42 @@
 
 (defn- first-verdict
   "Replaces search/run, which waits for its whole limit when a search has thrown, and then drops the cause."
-  [searches millis]
-  (let [began (System/nanoTime)]
-    (loop []
-      (let [results (mapv #(poll % 5) searches)]
-        (or (first (filter #(instance? Boolean (:valid? %)) results))
-            (cond (every? some? results) (first results)
-                  (> (quot (- (System/nanoTime) began) 1000000) millis) {:cause "time"}
-                  (heap-full?) {:cause "memory: the heap is full"}
-                  :else (recur)))))))
+  [searches deadline]
+  (loop []
+    (let [results (mapv #(poll % 5) searches)]
+      (or (first (filter #(instance? Boolean (:valid? %)) results))
+          (cond (every? some? results) (first results)
+                (> (now) deadline) {:cause "time"}
+                (heap-full?) {:cause "memory: the heap is full"}
+                :else (recur))))))
 
-(defn- analyze [model history millis]
+(defn- limit-memoization!
+  "Knossos first lists up to 1,024 states. A queue always has more, and finding that out can take many seconds."
+  [constructor]
+  (some-> (resolve 'knossos.model.memo/max-state-space)
+          (alter-var-root (constantly (if (= "fifo-queue" (name constructor)) 0 1024)))))
+
+(defn- analyze [model history deadline]
   (let [[constructor & arguments] (edn/read-string model)
         start (apply (resolve constructor) arguments)
         events (edn/read-string history)
+        _ (limit-memoization! constructor)
         searches {:linear (linear/start-analysis start events) :wgl (wgl/start-analysis start events)}]
     (try
-      (first-verdict (vals searches) millis)
+      (first-verdict (vals searches) deadline)
       (finally
         (search/abort! (search/competition searches) :limit)
         ;; The searches need the class loader until they have ended.
         (doseq [running (vals searches)] (poll running 2000))))))
 
 (fn [model history millis]
-  (let [result (try (analyze model history millis)
-                    (catch Exception thrown (failure thrown)))]
+  ;; Knossos cannot be aborted while it prepares a search. In a daemon thread it delays neither the caller nor the exit.
+  (let [deadline (+ (now) millis)
+        answer (promise)
+        work #(deliver answer (try (analyze model history deadline)
+                                   (catch Throwable thrown (failure thrown))))
+        _ (doto (Thread. ^Runnable work "knossos") (.setDaemon true) (.start))
+        result (deref answer (+ millis 1000) {:cause "time"})]
     {"valid" (:valid? result)
      "time" (:time (:op result))
      "reason" (str (or (:cause result) (-> result :final-paths first last :model :msg)))}))

@@ -3,6 +3,7 @@ package io.concordat.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryFile;
@@ -81,6 +82,15 @@ class InterpretationTest {
     void thereIsNoNoteWhenNoDefaultMatters() throws IOException {
         assertThat(notes(history("register", "write; 0; 0 / read; nil; 0"))).isEmpty();
         assertThat(notes(history("register", "read; nil; 0").initial("0"))).isEmpty();
+    }
+
+    @Test
+    void aReadOfNilDoesNotForceASearch() throws IOException {
+        Judgement judgement = history("register", "read; nil; nil / write; 1; 1 / read; nil; nil")
+                .build()
+                .judge(budget());
+        assertThat(judgement.validity()).isEqualTo(Validity.VALID);
+        assertThat(judgement.engines()).containsExactly("register-zones");
     }
 
     private static List<String> notes(Interpretation.Builder choices) {

@@ -111,10 +111,34 @@ class HistoryFileTest {
         }
     }
 
-    @Test
-    void otherEncodingsAreRefused() {
-        assertThatThrownBy(() -> read((LINE + "Bär\n").getBytes(StandardCharsets.ISO_8859_1)))
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                CALL + "\"Bär\"}",
+                CALL + ":Bär}",
+                JSON_CALL + "\"Bär\"}",
+                "0 :invoke :write \"Bär\"",
+                "[0] call add(Bär)"
+            })
+    void aValueInAnotherEncodingIsRefused(String line) {
+        assertThatThrownBy(() -> read(("\n" + line).getBytes(StandardCharsets.ISO_8859_1)))
                 .hasMessageContaining("line 2 is not UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                CALL + "1 :error \"Bär\"}",
+                JSON_CALL + "1,\"error\":\"Bär\"}",
+                LINE + "0\t:info\t:write\t1\tBär\nBä"
+            })
+    void aMessageInAnotherEncodingIsSkipped(String text) throws IOException {
+        assertThat(read(text.getBytes(StandardCharsets.ISO_8859_1))).containsExactly("0: write 1 -> ?");
+    }
+
+    @Test
+    void aBinaryFileIsNamedAsSuch() {
+        assertThatThrownBy(() -> read("JEPSEN\0\0\0\1")).hasMessageContaining("binary");
     }
 
     static Stream<Arguments> refusals() {

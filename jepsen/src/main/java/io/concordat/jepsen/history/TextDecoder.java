@@ -9,27 +9,48 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.GZIPInputStream;
 
-/** Decodes UTF-8 or UTF-16, plain or gzipped. Other bytes are refused: replacing them makes different values equal. */
-final class StrictDecoder extends Reader {
+/**
+ * Decodes UTF-8 or UTF-16, plain or gzipped. Bytes that are not UTF-8 become a mark. A value with the mark must be
+ * refused, because different values would be equal. Elsewhere it is harmless: on Windows, Jepsen writes its messages
+ * in the local code page.
+ */
+final class TextDecoder extends Reader {
+    /** Half of a surrogate pair, which no valid text has alone. */
+    static final char MARK = (char) 0xdfff;
+
     private static final int BUFFER = 1 << 14;
 
     private final InputStream in;
     private final CharsetDecoder decoder;
     private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER).flip();
     private final CharBuffer decoded = CharBuffer.allocate(BUFFER).flip();
-    private long line = 1;
     private boolean ended;
 
-    StrictDecoder(InputStream raw) throws IOException {
+    TextDecoder(InputStream raw) throws IOException {
         InputStream buffered = new BufferedInputStream(raw, BUFFER);
         in = firstTwoBytes(buffered) == 0x1f8b
                 ? new BufferedInputStream(new GZIPInputStream(buffered, BUFFER))
                 : buffered;
-        decoder = charset(firstTwoBytes(in)).newDecoder();
+        decoder = charset(firstTwoBytes(in))
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .replaceWith(String.valueOf(MARK));
+    }
+
+    /** Returns {@code text} unless it has the mark. */
+    static String intact(String text, long line) {
+        if (text.indexOf(MARK) >= 0 && text.codePoints().anyMatch(c -> c == MARK)) {
+            throw new MalformedHistoryException(refusal(line));
+        }
+        return text;
+    }
+
+    static String refusal(long line) {
+        return "line " + line + " is not UTF-8; save the history as UTF-8";
     }
 
     /** Negative for a shorter stream. */
@@ -66,15 +87,8 @@ final class StrictDecoder extends Reader {
     private void decodeMore() throws IOException {
         byte[] more = in.readNBytes(bytes.compact().remaining());
         ended = more.length == 0;
-        CoderResult result = decoder.decode(bytes.put(more).flip(), decoded.clear(), ended);
+        decoder.decode(bytes.put(more).flip(), decoded.clear(), ended);
         decoded.flip();
-        for (int i = 0; i < decoded.limit(); i++) {
-            line += decoded.get(i) == '\n' ? 1 : 0;
-        }
-        if (result.isError()) {
-            throw new MalformedHistoryException(
-                    "line " + line + " is not " + decoder.charset() + "; save the history as text in UTF-8");
-        }
     }
 
     @Override
