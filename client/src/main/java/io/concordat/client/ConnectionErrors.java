@@ -49,7 +49,7 @@ final class ConnectionErrors {
     /** Whether so many nodes have failed since {@code moment} that the others are no quorum. */
     boolean noQuorumSince(long moment) {
         return recent().values().stream()
-                        .filter(failure -> failure.at - moment >= 0)
+                        .filter(failure -> failure.code != ErrorCode.BUSY && failure.at - moment >= 0)
                         .count()
                 > tolerated;
     }

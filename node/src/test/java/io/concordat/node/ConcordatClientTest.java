@@ -12,6 +12,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.MemberStatus;
 import io.concordat.client.ServiceContext;
+import io.concordat.files.ClientFile;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ClusterStatus;
 import io.concordat.remote.ConcordatClient;
@@ -88,7 +89,7 @@ class ConcordatClientTest {
 
     @Test
     void anInterruptedCloseLeavesNoSessionLockTokenOrThread() throws Exception {
-        init("raft", 1, Map.of("limits.sessions", "2"));
+        init("raft", 1, Map.of());
         Group services = start(1, "1").group("main").within(LONG);
         ConcordatClient client = connect("client.toml");
         client.limits().store("a", RateLimit.of(6_400, Duration.ofDays(1_000))).join();
@@ -112,6 +113,8 @@ class ConcordatClientTest {
         client.close();
         assertThat(Thread.interrupted()).isTrue();
         assertThat(thread.isAlive()).isFalse();
+Bytes key = ClientFile.read(home.resolve("client.toml")).key().publicKey();
+assertThat(connect("admin.toml").admin().endSessions("main", key).join()).as("sessions left").isZero();
         assertThat(LockClient.of(services, LASTING).tryAcquire("x")).isPresent();
         assertThat(LimiterClient.of(services).take("a", 0).join().remaining()).isEqualTo(6_399);
     }
@@ -133,9 +136,10 @@ class ConcordatClientTest {
 
     @Test
     void groupsShareAConnectionAndOneClientTooManyIsBusy() throws Exception {
-        init("raft", 1, Map.of("limits.connections-per-client", "1"));
+        init("raft", 1, Map.of("limits.connections-per-client", "4"));
         start(1, "1");
-        ConcordatClient first = connect("client.toml");
+        for (int i = 0; i < 3; i++) { connect("client.toml").counters().get("n").join().orThrow(); }
+ConcordatClient first = connect("client.toml");
         assertThat(count(first.group("g"))).isEqualTo("1");
         assertThat(first.counters().add("n", 1).join().orThrow()).isEqualTo(1);
         ConcordatClient second = connect("client.toml");
