@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.client.ClientSession;
+import io.concordat.client.ServiceContext;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -11,6 +12,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.ServiceLink;
+import io.concordat.services.internal.ClusterLink;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,10 +135,12 @@ public final class ClientOptions {
 
     /** Asks queries only. Answered by {@code node}, or by any node when it is 0. */
     public ServiceLink reader(ClusterConnection connection, int node) {
-        return ServiceLink.of(
-                (Function<Bytes, CompletableFuture<Outcome>>)
-                        command -> CompletableFuture.completedFuture(new Outcome.Refused("USAGE", "read only")),
-                query -> connection.client().query(query, node, timeout));
+        return new ClusterLink(
+                ServiceLink.of(
+                        (Function<Bytes, CompletableFuture<Outcome>>)
+                                command -> CompletableFuture.completedFuture(new Outcome.Refused("USAGE", "read only")),
+                        query -> connection.client().query(query, node, timeout)),
+                ServiceContext.of(connection.client()));
     }
 
     /**
@@ -149,9 +153,11 @@ public final class ClientOptions {
         Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
         T result = use.apply(
                 session,
-                ServiceLink.of(
-                        (Function<Bytes, CompletableFuture<Outcome>>) command -> session.submit(command, left),
-                        query -> connection.client().query(query, left)));
+                new ClusterLink(
+                        ServiceLink.of(
+                                (Function<Bytes, CompletableFuture<Outcome>>) command -> session.submit(command, left),
+                                query -> connection.client().query(query, left)),
+                        ServiceContext.of(connection.client())));
         close(session);
         return result;
     }

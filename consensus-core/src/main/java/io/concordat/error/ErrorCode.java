@@ -131,7 +131,7 @@ public enum ErrorCode {
             false,
             1,
             "The request is not valid.",
-            "See the message: a name may be too long, or the client is faulty."),
+            "See the message; limits.name-bytes bounds names, limits.bundle-bytes commands."),
     BAD_SIGNATURE(Outcome.REFUSED, false, 8, "The signature does not match the key.", "Check the key file."),
     CONNECTION_LOST(Outcome.UNKNOWN, true, 4, "The connection broke.", "Retried by the client."),
     VERIFICATION_FAILED(

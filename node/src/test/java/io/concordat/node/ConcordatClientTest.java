@@ -113,8 +113,10 @@ class ConcordatClientTest {
         client.close();
         assertThat(Thread.interrupted()).isTrue();
         assertThat(thread.isAlive()).isFalse();
-Bytes key = ClientFile.read(home.resolve("client.toml")).key().publicKey();
-assertThat(connect("admin.toml").admin().endSessions("main", key).join()).as("sessions left").isZero();
+        Bytes key = ClientFile.read(home.resolve("client.toml")).key().publicKey();
+        assertThat(connect("admin.toml").admin().endSessions("main", key).join())
+                .as("sessions left")
+                .isZero();
         assertThat(LockClient.of(services, LASTING).tryAcquire("x")).isPresent();
         assertThat(LimiterClient.of(services).take("a", 0).join().remaining()).isEqualTo(6_399);
     }
@@ -138,8 +140,10 @@ assertThat(connect("admin.toml").admin().endSessions("main", key).join()).as("se
     void groupsShareAConnectionAndOneClientTooManyIsBusy() throws Exception {
         init("raft", 1, Map.of("limits.connections-per-client", "4"));
         start(1, "1");
-        for (int i = 0; i < 3; i++) { connect("client.toml").counters().get("n").join().orThrow(); }
-ConcordatClient first = connect("client.toml");
+        for (int i = 0; i < 3; i++) {
+            connect("client.toml").counters().get("n").join().orThrow();
+        }
+        ConcordatClient first = connect("client.toml");
         assertThat(count(first.group("g"))).isEqualTo("1");
         assertThat(first.counters().add("n", 1).join().orThrow()).isEqualTo(1);
         ConcordatClient second = connect("client.toml");

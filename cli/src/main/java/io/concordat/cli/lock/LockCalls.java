@@ -6,6 +6,7 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
+import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.services.ServiceCatalog.LockProvider;
@@ -119,7 +120,12 @@ public final class LockCalls implements ClientSession.Listener {
             return CommandFailed.deadlock(deadlock.cycle());
         }
         if (reply instanceof LockReply.Refused refused) {
-            return new CommandFailed(refused.code(), refused.code().meaning() + " Lock: " + name, "");
+            String why = refused.code() == ErrorCode.MALFORMED
+                    ? "The request is not valid. Its name has "
+                            + Bytes.utf8(name).length() + " bytes; allowed are 1 to limits.name-bytes ("
+                            + Limits.DEFAULTS.nameBytes() + " by default)."
+                    : refused.code().meaning();
+            return new CommandFailed(refused.code(), why + " Lock: " + name, "");
         }
         return new CommandFailed(ErrorCode.INTERNAL, "an unexpected reply: " + reply, "");
     }
