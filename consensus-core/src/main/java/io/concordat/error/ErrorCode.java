@@ -8,7 +8,12 @@ import java.util.Optional;
 /** All errors: a stable code, whether the command may have been executed, whether to retry, and the exit status. */
 public enum ErrorCode {
     USAGE(Outcome.REFUSED, false, 2, "The command line is wrong.", "See --help."),
-    INTERNAL(Outcome.UNKNOWN, false, 1, "An unexpected error, probably a bug.", "Report it with the node's log."),
+    INTERNAL(
+            Outcome.UNKNOWN,
+            false,
+            1,
+            "The state machine could not answer a query, or there was an unexpected error.",
+            "The log of the node names the cause. Report it unless it is in your state machine."),
     NOT_LEADER(Outcome.REFUSED, true, 3, "This replica does not lead.", "The client follows the hint by itself."),
     NO_QUORUM(
             Outcome.REFUSED,

@@ -50,7 +50,7 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, TEXT, "http.listen", "127.0.0.1")
                     .means("The address of the HTTP port. It asks for no password."),
             ConfigKey.of(NODE, BYTES, "changes.kept-bytes", "16MiB", "64KiB to 4GiB")
-                    .means("Executed commands of a program's own group that are kept in memory for its listeners."),
+                    .means("Heap for executed commands that are kept for listeners, for all groups together."),
             ConfigKey.of(NODE, NUMBER, "net.io-threads", "2", "1 to 64").means("Threads for connections."));
     private static final List<ConfigKey> OF_THE_CLUSTER = List.of(
             ConfigKey.of(CLUSTER, TEXT, "protocol", "raft")

@@ -157,7 +157,8 @@ class FaultyMachinesTest {
     private void start(int members) throws Exception {
         while (nodes.size() < members) {
             int member = nodes.size() + 1;
-            NodeBuilder builder = Concordat.node(directory.resolve("node-" + member)).onFailure(failures::add);
+            NodeBuilder builder =
+                    Concordat.node(directory.resolve("node-" + member)).onFailure(failures::add);
             for (String group : List.of("keyed", "own", "stuck")) {
                 builder = builder.host(group, () -> new Careless(member, group.equals("own")));
             }
@@ -186,12 +187,18 @@ class FaultyMachinesTest {
     }
 
     private String read(String key) {
-        return nodes.get(0).group("keyed").query(Bytes.utf8(key)).join().orThrow().toUtf8();
+        return nodes.get(0)
+                .group("keyed")
+                .query(Bytes.utf8(key))
+                .join()
+                .orThrow()
+                .toUtf8();
     }
 
     private List<Integer> reporting(String group, String code) {
         return nodes.stream()
-                .filter(node -> node.conditions().stream().anyMatch(c -> c.group().equals(group) && c.code().equals(code)))
+                .filter(node -> node.conditions().stream()
+                        .anyMatch(c -> c.group().equals(group) && c.code().equals(code)))
                 .map(Node::id)
                 .toList();
     }
@@ -234,7 +241,10 @@ class FaultyMachinesTest {
         assertThat(health.out() + health.err()).contains("the state differs", "blocked in apply");
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         new NodeMetrics(nodes.get(0)).bindTo(registry);
-        assertThat(registry.get("concordat.condition").tags("group", "keyed", "condition", Condition.STATES_DIFFER).gauge().value())
+        assertThat(registry.get("concordat.condition")
+                        .tags("group", "keyed", "condition", Condition.STATES_DIFFER)
+                        .gauge()
+                        .value())
                 .isEqualTo(1);
         assertThat(blocked.join().orThrow()).isEqualTo(Bytes.utf8("done"));
     }
@@ -258,7 +268,10 @@ class FaultyMachinesTest {
     @Test
     @Tag("nightly")
     void aFastCommandThatBlocksIsNamedAndDoesNotKeepTheNodeFromClosing() throws Exception {
-        nodes.add(Concordat.inMemory().host("stuck", () -> new Careless(1, false)).onFailure(failures::add).start());
+        nodes.add(Concordat.inMemory()
+                .host("stuck", () -> new Careless(1, false))
+                .onFailure(failures::add)
+                .start());
         submit("stuck", "sound").join().orThrow();
         CompletableFuture<Outcome> blocked = submit("stuck", "block 1");
         await(() -> reporting("stuck", Condition.MACHINE_BLOCKED).equals(List.of(1)));
