@@ -19,9 +19,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ public final class NettyDialer implements ClientDialer {
     private final Endpoint endpoint;
     private final IoLoops loops;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+    private final Map<Integer, DialQueue> queues = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /**
@@ -77,7 +80,11 @@ public final class NettyDialer implements ClientDialer {
         }
         ConnectionRole role = config.admin() ? ConnectionRole.ADMIN : ConnectionRole.CLIENT;
         Hello hello = endpoint.hello(role, node, null, 0, Hello.NO_FACTS);
-        new ConnectAttempt(endpoint, loops, channels, hello, new Opening(listener, config.limits())).start(address);
+        queues.computeIfAbsent(
+                        node,
+                        same -> new DialQueue(
+                                result -> new ConnectAttempt(endpoint, loops, channels, hello, result).start(address)))
+                .add(new Opening(listener, config.limits()));
     }
 
     /**

@@ -26,9 +26,8 @@ final class InitialLimits {
     static void addToCluster(SortedMap<String, String> agreed, int groups, Settings own) {
         // All remote clients share one key. A quarter of limits.connections stays for the other keys.
         agreed.putIfAbsent("limits.connections-per-client", "768");
-        // They all connect at once after a change of leader.
+        // They all connect at once after a change of leader, and must not evict each other while they wait.
         agreed.putIfAbsent("limits.half-open-connections", "768");
-        agreed.putIfAbsent("limits.handshakes-per-second", "384");
         long heap = ConfigKeys.bytes(own, "jvm.heap");
         // Only the groups beside main keep changes.
         long changes = groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), heap / 2) : 0;

@@ -83,6 +83,8 @@ final class StatusReporter {
 
     private StatusReply.Builder metrics(Protocol.Status status) {
         LogWriter writer = context.writer();
+        // The status of the protocol is as old as the last tick.
+        long applied = applier.applied();
         return StatusReply.newBuilder()
                 .setNode(context.self())
                 .setGroup(context.group().name())
@@ -92,11 +94,11 @@ final class StatusReporter {
                 .setEpoch(status.epoch())
                 .setLeader(status.leader())
                 .setRecovery(status.recovery())
-                .setCommitIndex(status.commitIndex())
+                .setCommitIndex(Math.max(status.commitIndex(), applied))
                 .setLastIndex(status.lastIndex())
                 .setSnapshotIndex(snapshots.snapshotIndex())
                 .setFirstIndex(snapshots.firstIndex())
-                .setAppliedIndex(applier.applied())
+                .setAppliedIndex(applied)
                 .setCpuSeconds(context.setup().facts().cpuSeconds())
                 .setTls(context.setup().facts().tls())
                 .setSigned(context.setup().signing())
