@@ -68,7 +68,7 @@ start_member() {
 
 # http MEMBER PATH CURL-OPTIONS...
 http() { curl -fsS --noproxy '*' --max-time 40 "${@:3}" "http://127.0.0.1:$((PORT + 60 + $1))/$2"; }
-ready() { http "$1" actuator/health/readiness | jq -e '.components.concordat.status == "UP"'; }
+ready() { [ "$(http "$1" actuator/health/readiness | jq -r .components.concordat.status)" = UP ]; }
 leads() { [ "$(http "$1" 'actuator/metrics/concordat.leader?tag=group:tickets' | jq '.measurements[0].value == 1')" = true ]; }
 
 find_leader() {
