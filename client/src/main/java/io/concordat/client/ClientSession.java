@@ -172,7 +172,7 @@ public final class ClientSession {
     }
 
     CompletableFuture<ClientSession> awaitOpen(Duration timeout) {
-        CompletableFuture<ClientSession> open = control.opened.thenApply(nothing -> this);
+        CompletableFuture<ClientSession> open = control.opened.thenApplyAsync(nothing -> this, client::deliver);
         // The session tries a little longer, so that the timer below names the reason.
         long until = client.deadline(timeout) + client.setup.timeouts().attempt();
         client.loop.execute(() -> control.keepOpeningUntil(until));

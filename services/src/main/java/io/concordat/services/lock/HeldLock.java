@@ -92,7 +92,7 @@ public final class HeldLock implements AutoCloseable {
         Duration rest = Duration.ofNanos(lease.remainingNanos());
         CompletableFuture<Boolean> done = releaseAsync();
         boolean answered = Futures.await(done, rest) && !done.isCompletedExceptionally();
-        return answered ? done.join() : withoutAnswer;
+        return answered ? done.join() : (withoutAnswer && !lease.sessionEnded());
     }
 
     /** Calls {@link #release} and ignores its result. */

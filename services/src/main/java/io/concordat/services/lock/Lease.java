@@ -101,6 +101,10 @@ final class Lease {
         UserCode.run("A listener for the loss of the lock " + name.toUtf8(), listener);
     }
 
+    boolean sessionEnded() {
+        return session.ended();
+    }
+
     void revoke() {
         session.lost(this);
     }
