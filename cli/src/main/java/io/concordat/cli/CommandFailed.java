@@ -64,7 +64,8 @@ public final class CommandFailed extends RuntimeException {
         Throwable e = thrown;
         while ((e instanceof ExecutionException
                         || e instanceof CompletionException
-                        || e instanceof UncheckedIOException)
+                        || e instanceof UncheckedIOException
+                        || e instanceof ExceptionInInitializerError)
                 && e.getCause() != null) {
             e = e.getCause();
         }

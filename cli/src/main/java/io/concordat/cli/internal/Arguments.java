@@ -23,6 +23,9 @@ public final class Arguments {
 
     private static final char REPLACED = 0xfffd;
 
+    private static final String WORKING_DIRECTORY = "/proc/self/cwd";
+    private static final boolean DIRECTORY_NAME_LOST = !isText(System.getProperty("user.dir", ""));
+
     private static volatile List<Argument> given = List.of();
 
     private record Argument(String text, Bytes bytes) {}
@@ -31,6 +34,10 @@ public final class Arguments {
 
     /** Decodes the arguments of {@code main} again, and keeps their bytes. */
     public static String[] ofThisProcess(String[] args) {
+        if (DIRECTORY_NAME_LOST) {
+            // Classes of the JDK fail to initialize if this property is not a path.
+            System.setProperty("user.dir", WORKING_DIRECTORY);
+        }
         if (isAscii(String.join("", args))) {
             return args;
         }
@@ -87,11 +94,11 @@ public final class Arguments {
                 || NATIVE.equals(StandardCharsets.UTF_8)
                 || (!typedAsUtf8 && NATIVE.newEncoder().canEncode(text));
         Path path = direct ? Path.of(text) : utf8Path(text);
-        if (path.isAbsolute() || isText(System.getProperty("user.dir", ""))) {
+        if (path.isAbsolute() || !DIRECTORY_NAME_LOST) {
             return path;
         }
         try {
-            return Path.of("/proc/self/cwd").toRealPath().resolve(path);
+            return Path.of(WORKING_DIRECTORY).toRealPath().resolve(path);
         } catch (IOException e) {
             throw new InvalidPathException(text, "the locale cannot express the name of the working directory");
         }
