@@ -73,6 +73,19 @@ class MigrationTest {
         }
     }
 
+    @Test
+    void aNodeThatNeverRanGetsTheFirstEntryOfFormatOne(@TempDir Path directory) throws Exception {
+        try (Sample sample = new Sample("ada2ab9/raft-unused", directory)) {
+            Path home = directory.resolve("node-1");
+            sample.start(home);
+            sample.stop();
+            sample.start(home);
+            sample.stop();
+            assertThat(home.resolve("origin")).exists();
+            sample.assertVerified();
+        }
+    }
+
     @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"raft-unused", "raft-stopped", "raft-killed", "pbft-stopped", "pbft-killed"})

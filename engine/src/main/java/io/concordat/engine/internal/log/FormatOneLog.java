@@ -52,23 +52,14 @@ public final class FormatOneLog {
     /** The configuration with which a log of any format began; null if the log is empty. */
     public static @Nullable Membership genesis(Disk disk, int group) throws StorageException {
         LogStart start = LogContents.mark(disk.store(), group);
-        return start == null ? LogAudit.genesis(disk, group, Limits.DEFAULTS) : start.membership();
+        return start == null ? LogContents.genesis(disk, group, Limits.DEFAULTS) : start.membership();
     }
 
     /** Writes the first entry of format 1 to an empty log, so that its hash chain is that of the other members. */
     public static void begin(Disk disk, GroupContext context, Membership genesis) throws StorageException {
+        LogEntry first = LogChain.append(Hash.ZERO, 0, Batch.configuration(1, 0, 0, genesis), context);
         Awaited written = new Awaited();
-        disk.store().write(List.of(RecordLog.put(context.group(), RecordOp.Put.of(entry(context, genesis)))), written);
+        disk.store().write(List.of(RecordLog.put(context.group(), RecordOp.Put.of(first))), written);
         written.await("writing the first entry");
-    }
-
-    /** What {@link #begin} has written; null if it was not called. */
-    static @Nullable LogEntry firstEntry(Disk disk, GroupContext context) throws StorageException {
-        Membership genesis = genesis(disk, context.group());
-        return genesis == null || genesis.clientKeys().isEmpty() ? null : entry(context, genesis);
-    }
-
-    private static LogEntry entry(GroupContext context, Membership genesis) {
-        return LogChain.append(Hash.ZERO, 0, Batch.configuration(1, 0, 0, genesis), context);
     }
 }

@@ -1,10 +1,8 @@
 package io.concordat.engine.internal.log;
 
-import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.crypto.Verifier;
@@ -58,7 +56,7 @@ public final class LogAudit {
         Watermark watermark = slots.found();
         long boots = slots.starts().boot();
         LogStart start = LogContents.mark(disk.store(), group);
-        Membership genesis = start == null ? genesis(disk, group, terms.limits()) : start.membership();
+        Membership genesis = start == null ? LogContents.genesis(disk, group, terms.limits()) : start.membership();
         if (genesis == null) {
             return new Report(group, 0, LogTail.EMPTY, new Recovery.StateLoss("the log has no beginning"), null, boots);
         }
@@ -112,19 +110,6 @@ public final class LogAudit {
 
     private static StorageException refuted(int group, RecordKind kind, long index, String error) {
         return StorageException.failed(StoredRecord.name(group, kind, index) + ": " + error, null);
-    }
-
-    /** The members that the first entry names. The chain proves that it is the first entry of this cluster. */
-    static @Nullable Membership genesis(Disk disk, int group, Limits limits) throws StorageException {
-        StoredRecord first = LogContents.get(disk.store(), group, RecordKind.BATCH, 1);
-        if (first == null) {
-            return null;
-        }
-        try {
-            return Batch.decode(first.payload(), limits).membership();
-        } catch (MalformedException e) {
-            throw LogContents.damaged(group, RecordKind.BATCH, 1, e);
-        }
     }
 
     /**

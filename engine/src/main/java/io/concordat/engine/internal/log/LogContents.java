@@ -9,6 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
+import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
@@ -104,6 +105,19 @@ final class LogContents {
             return LogStart.decode(mark.term(), mark.hash(), mark.payload());
         } catch (MalformedException e) {
             throw damaged(group, RecordKind.SNAPSHOT_MARK, 0, e);
+        }
+    }
+
+    /** The members that the first entry names. The chain proves that it is the first entry of this cluster. */
+    static @Nullable Membership genesis(Disk disk, int group, Limits limits) throws StorageException {
+        StoredRecord first = get(disk.store(), group, RecordKind.BATCH, 1);
+        if (first == null) {
+            return null;
+        }
+        try {
+            return Batch.decode(first.payload(), limits).membership();
+        } catch (MalformedException e) {
+            throw damaged(group, RecordKind.BATCH, 1, e);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.log;
 
-import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.MalformedException;
+import io.concordat.config.Membership;
 import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.StorageException;
@@ -97,12 +97,15 @@ final class LogOpener {
                             + " node never ran: an old copy has replaced it. Nothing was changed. Delete IDENTITY, and"
                             + " the node starts with its log");
         }
-        LogEntry stored = FormatOneLog.firstEntry(setup.disk(), setup.context());
-        LogEntry genesis = stored != null ? stored : LogChain.genesis(setup.context(), setup.genesis());
-        LogTail tail = new LogTail(genesis.term(), genesis.index(), genesis.hash());
+        // A log of data format 1 has got its first entry already, with the keys of clients.
+        Membership stored = LogContents.genesis(setup.disk(), group, setup.limits());
+        boolean begun = stored != null && !stored.clientKeys().isEmpty();
+        LogTail tail = begun
+                ? LogContents.walk(setup, 0, entry -> {}, setup.disk().store()::scan).tail
+                : LogContents.ofGenesis(setup).tail;
         slots.start(OwnIncarnations.NONE, HardState.INITIAL, tail, null, false);
         slots.closed();
-        persist(stored == null, null, new StoredHardState(owner, HardState.INITIAL, 0));
+        persist(!begun, null, new StoredHardState(owner, HardState.INITIAL, 0));
     }
 
     /** The first one of all if none was written. */
