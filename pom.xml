@@ -81,7 +81,7 @@
     <test.sizes />
     <!-- Error Prone's errors and NullAway fail every build. Its warnings take a minute; the profile "lint" computes them. -->
     <source.warnings>-XepDisableAllWarnings</source.warnings>
-    <main.source.checks>-Xplugin:ErrorProne ${source.warnings} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire</main.source.checks>
+    <main.source.checks>-Xplugin:ErrorProne ${source.warnings} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire</main.source.checks>
     <test.source.checks>-Xplugin:ErrorProne ${source.warnings} -Xep:NullAway:OFF</test.source.checks>
     <test.excluded.groups>nightly</test.excluded.groups>
   </properties>
