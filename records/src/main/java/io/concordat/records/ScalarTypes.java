@@ -3,6 +3,7 @@ package io.concordat.records;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.NumberOutput;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
@@ -58,6 +59,9 @@ final class ScalarTypes extends SimpleModule {
         text(Year.class, Year::toString, year -> Year.of(Integer.parseInt(year)));
         text(YearMonth.class, DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT)::format, YearMonth::parse);
 
+        // JDK 19 has changed the digits that toString() gives for some numbers, such as 2e23.
+        key(Double.class, number -> NumberOutput.toString(number, true), Double::valueOf);
+        key(Float.class, number -> NumberOutput.toString(number, true), Float::valueOf);
         key(Bytes.class, Bytes::toHex, Bytes::fromHex);
         write(
                 Bytes.class,

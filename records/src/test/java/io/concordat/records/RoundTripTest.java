@@ -116,6 +116,15 @@ class RoundTripTest {
         assertThat(encode(new Loose(reverse))).isEqualTo(encode(new Loose(Map.copyOf(reverse))));
     }
 
+    record Weights(Map<Double, Long> map) {}
+
+    @Test
+    void aFloatingPointKeyHasTheSameDigitsInEveryJdk() {
+        Weights weights = new Weights(Map.of(Double.valueOf("2e23"), 1L, Double.NaN, 2L, -0.0, 3L));
+        assertThat(encode(weights).toUtf8()).contains("2.0E23");
+        comesBack(weights);
+    }
+
     interface Earlier {
         record Swap(int value) {}
 
