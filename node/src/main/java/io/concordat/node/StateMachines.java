@@ -46,7 +46,8 @@ final class StateMachines {
             } else if (machine == null) {
                 throw differs(
                         "cluster.toml names the group '" + group.name()
-                                + "', for which this member has no state machine; every member must host it",
+                                + "', for which this member has no state machine; every member must host it"
+                                + (machines.isEmpty() ? "" : ". It has machines for " + machines.keySet()),
                         "a program that calls Concordat.node(directory).host(\"" + group.name() + "\", …)");
             }
             // Commands of services mean nothing to a program, so no program follows them.

@@ -1,6 +1,7 @@
 package io.concordat.files;
 
 import io.concordat.config.Settings;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,6 +20,12 @@ public record NodeFile(int node, Settings settings) {
     /** Throws {@link ConfigRefused}. */
     public static NodeFile read(Path directory) {
         Path file = directory.resolve(NAME);
+        Path first = directory.resolve("node-1");
+        if (Files.notExists(file) && Files.isDirectory(first)) {
+            throw ConfigRefused.usage(
+                    "there is no file " + file + ": " + directory + " is the directory of the whole cluster",
+                    "the directory of one node, such as " + first);
+        }
         TomlFile toml = TomlFile.parse(TomlFile.content(file), file.toString(), false);
         SortedMap<String, String> settings = toml.flattened("", List.of("node"));
         ConfigKeys.check(settings, ConfigKey.Scope.NODE, NAME);

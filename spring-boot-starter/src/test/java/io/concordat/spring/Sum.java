@@ -12,7 +12,7 @@ import io.concordat.records.RecordCodec;
 import java.time.Duration;
 
 /** Adds up its commands. */
-final class Sum extends TypedStateMachine<Sum.Add, Long> {
+class Sum extends TypedStateMachine<Sum.Add, Long> {
     record Add(long amount) {}
 
     static final Codec.Pair<Add, Long> CODEC = RecordCodec.pair(Add.class, Long.class);

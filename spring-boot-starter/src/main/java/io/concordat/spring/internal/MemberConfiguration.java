@@ -7,15 +7,18 @@ import io.concordat.api.StateMachine;
 import io.concordat.error.StartRefused;
 import io.concordat.spring.HostedMachine;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -33,9 +36,9 @@ public final class MemberConfiguration {
     Node concordatNode(
             MemberProperties member,
             ClientProperties client,
-            List<HostedMachine> hosted,
+            Map<String, HostedMachine> hosted,
             Map<String, StateMachine> machines,
-            ApplicationContext context)
+            ConfigurableApplicationContext context)
             throws StartRefused {
         NodeBuilder builder =
                 switch (member.mode()) {
@@ -43,16 +46,29 @@ public final class MemberConfiguration {
                     case SINGLE -> Concordat.node(member.home()).raft("single=localhost:0");
                     case IN_MEMORY -> Concordat.inMemory();
                 };
-        hosted.forEach(machine -> builder.host(machine.group(), machine.machines()));
-        machines.forEach(builder::host);
+        MachineBeans.host(builder, hosted, machines, context.getBeanFactory());
         Duration timeout = client.timeout();
         if (timeout != null) {
             builder.set("client.timeout", timeout.toMillis() + "ms");
         }
         member.settings().forEach(builder::set);
-        // Only a restart repairs a failed node, and the liveness probe asks for one.
-        return builder.onFailure(reason -> AvailabilityChangeEvent.publish(context, reason, LivenessState.BROKEN))
-                .start();
+        return builder.onFailure(breakLiveness(context)).start();
+    }
+
+    /** Only a restart repairs a failed node, and the liveness probe asks for one. */
+    private static Consumer<String> breakLiveness(ConfigurableApplicationContext context) {
+        AtomicReference<@Nullable String> failure = new AtomicReference<>();
+        // Spring declares every application live near the end of its start, which erases an earlier failure.
+        context.addApplicationListener(event -> {
+            String reason = failure.get();
+            if (reason != null && event instanceof ApplicationReadyEvent) {
+                AvailabilityChangeEvent.publish(context, reason, LivenessState.BROKEN);
+            }
+        });
+        return reason -> {
+            failure.set(reason);
+            AvailabilityChangeEvent.publish(context, reason, LivenessState.BROKEN);
+        };
     }
 
     static final class Configured extends AnyNestedCondition {

@@ -1,0 +1,157 @@
+package io.concordat.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.concordat.api.Command;
+import io.concordat.api.Node;
+import io.concordat.api.TypedGroup;
+import io.concordat.remote.ConcordatClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.Banner;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+
+@Timeout(90)
+class ApplicationStartTest {
+    private static final String IN_MEMORY = "--concordat.member.mode=in-memory";
+
+    @Test
+    void aMachineBeanWorksBehindAProxyAndAsTheSourceOfAHostedMachine() {
+        try (var context = start(Machines.class, IN_MEMORY)) {
+            Node node = context.getBean(Node.class);
+            assertThat(Sum.add(node, "advised", 1)).isEqualTo(1);
+            assertThat(Sum.add(node, "prototype", 2)).isEqualTo(2);
+            assertThat(Sum.add(node, "renamed", 3)).isEqualTo(3);
+            assertThatThrownBy(() -> node.group("injected")).hasMessageContaining("no group");
+        }
+    }
+
+    @Test
+    void aMemberThatFailsWhileTheApplicationStartsLeavesItBroken() {
+        try (var context = start(FailsEarly.class, IN_MEMORY)) {
+            assertThat(context.getBean(ApplicationAvailabilityBean.class).getLivenessState())
+                    .isEqualTo(LivenessState.BROKEN);
+        }
+    }
+
+    @Test
+    void aMissingClientIsExplainedByItsProperties() {
+        assertThat(analysis().getAction()).contains("Set concordat.client.file");
+    }
+
+    @Test
+    void theDirectoryOfTheWholeClusterIsNamedAsSuch(@TempDir Path directory) throws Exception {
+        Path first = Files.createDirectory(directory.resolve("node-1"));
+        FailureAnalysis analysis = analysis("--concordat.member.directory=" + directory);
+        assertThat(analysis.getDescription()).contains("such as " + first);
+        assertThat(analysis.getAction())
+                .contains("Relative paths begin at " + Path.of("").toAbsolutePath());
+    }
+
+    /** Leaves out Spring's analyzers that need a context. */
+    private static FailureAnalysis analysis(String... arguments) {
+        Throwable failure =
+                catchThrowable(() -> start(NeedsClient.class, arguments).close());
+        return SpringFactoriesLoader.forDefaultResourceLocation()
+                .load(FailureAnalyzer.class, (type, name, cause) -> {})
+                .stream()
+                .flatMap(analyzer -> Stream.ofNullable(analyzer.analyze(failure)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static ConfigurableApplicationContext start(Class<?> beans, String... arguments) {
+        SpringApplication application = new SpringApplication(beans, ConcordatAutoConfiguration.class);
+        application.setBannerMode(Banner.Mode.OFF);
+        application.setRegisterShutdownHook(false);
+        return application.run(arguments);
+    }
+
+    static final class Machines {
+        @Bean
+        Sum advised() {
+            ProxyFactory proxies = new ProxyFactory(new Sum());
+            proxies.setProxyTargetClass(true);
+            return (Sum) proxies.getProxy();
+        }
+
+        @Bean
+        @Scope("prototype")
+        Sum prototype() {
+            return advised();
+        }
+
+        @Bean
+        HostedMachine fromPrototype(@Qualifier("prototype") ObjectProvider<Sum> sums) {
+            return new HostedMachine("prototype", sums::getObject);
+        }
+
+        @Bean
+        Sum injected() {
+            return new Sum();
+        }
+
+        @Bean
+        HostedMachine fromBean(@Qualifier("injected") Sum sum) {
+            return new HostedMachine("renamed", () -> sum);
+        }
+    }
+
+    static final class FailsEarly {
+        private final CompletableFuture<Object> reported = new CompletableFuture<>();
+
+        @Bean
+        Sum sum() {
+            return new Sum() {
+                @Override
+                protected Long execute(Add request, Command context) {
+                    throw new NoClassDefFoundError("left out of the jar");
+                }
+            };
+        }
+
+        @Bean
+        ApplicationAvailabilityBean availability() {
+            return new ApplicationAvailabilityBean() {
+                @Override
+                public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
+                    super.onApplicationEvent(event);
+                    reported.complete(event);
+                }
+            };
+        }
+
+        @Bean
+        Object slowBean(Node node, ApplicationAvailabilityBean unusedListener) throws Exception {
+            var unused = new TypedGroup<>(node.group("sum"), Sum.CODEC).submit(new Sum.Add(1));
+            return reported.get(60, TimeUnit.SECONDS);
+        }
+    }
+
+    static final class NeedsClient {
+        @Bean
+        Object service(ConcordatClient client) {
+            return client.counters();
+        }
+    }
+}
