@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -84,7 +85,7 @@ final class NativeLibrary {
             throw new IOException("this platform has no " + name);
         }
         Contents expected = Contents.of(resource);
-        Path directory = ownDirectory(cache)
+        Path directory = ownCache(cache)
                 .resolve(String.format(
                         Locale.ROOT, "rocksdb-%08x-%d%s", expected.crc, expected.size, copy == 0 ? "" : "-" + copy));
         Path library = directory.resolve(Environment.getJniLibraryFileName(LOOKED_FOR));
@@ -124,6 +125,30 @@ final class NativeLibrary {
         return caches;
     }
 
+    /** {@code cache}, or a sibling if it is another user's: a container may get a new user id and keep its volume. */
+    private static Path ownCache(Path cache) throws IOException {
+        try {
+            return ownDirectory(cache);
+        } catch (IOException e) {
+            Path parent = DurableFiles.parentOf(cache);
+            if (!Files.exists(cache, LinkOption.NOFOLLOW_LINKS) || !Files.isWritable(parent)) {
+                throw e;
+            }
+            return ownDirectory(
+                    parent.resolve(cache.getFileName() + "-" + ownerOfNewFiles(parent).getName()));
+        }
+    }
+
+    /** Unlike the property {@code user.name}, this tells user ids without a name apart. */
+    private static UserPrincipal ownerOfNewFiles(Path directory) throws IOException {
+        Path probe = Files.createTempFile(directory, ".probe", "");
+        try {
+            return Files.getOwner(probe);
+        } finally {
+            Files.delete(probe);
+        }
+    }
+
     /** Code is loaded from here, so other users must not own the directory or write to it. */
     private static Path ownDirectory(Path directory) throws IOException {
         if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
@@ -140,9 +165,7 @@ final class NativeLibrary {
                 // Another process was faster; judged below like any directory found.
             }
         }
-        Path probe = Files.createTempFile(directory, "probe", "");
-        boolean own = Files.getOwner(probe).equals(Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS));
-        Files.delete(probe);
+        boolean own = ownerOfNewFiles(directory).equals(Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS));
         if (!own || !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(directory + " belongs to another user");
         }

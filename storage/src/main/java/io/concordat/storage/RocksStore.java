@@ -86,7 +86,14 @@ final class RocksStore implements KeyValueStore {
     }
 
     private static StorageException unopened(Path directory, Exception e) {
-        return new StorageException(ErrorCode.STORAGE_FAILED, directory + " cannot be opened: " + e.getMessage(), e);
+        String reason = String.valueOf(e.getMessage());
+        // RocksDB reports the files of a newer version as corrupt, and an operator would replace sound disks.
+        if (reason.contains("unsupported format_version")) {
+            reason += ". The data may be intact, and written by a newer RocksDB than this program's "
+                    + RocksDB.rocksdbVersion()
+                    + ": check whether another dependency, such as Kafka Streams, brings an older rocksdbjni";
+        }
+        return new StorageException(ErrorCode.STORAGE_FAILED, directory + " cannot be opened: " + reason, e);
     }
 
     @Override

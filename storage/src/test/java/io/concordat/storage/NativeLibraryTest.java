@@ -1,0 +1,47 @@
+package io.concordat.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.error.ErrorCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
+
+class NativeLibraryTest {
+    @Test
+    void aCacheThatCannotBeTrustedGetsASiblingForThisUser(@TempDir Path volume) throws Exception {
+        // Only root could create another user's directory. A link is refused by the same check.
+        Path foreign = Files.createDirectory(volume.resolve("foreign"));
+        Path cache = Files.createSymbolicLink(volume.resolve(".native"), foreign);
+
+        assertThat(NativeLibrary.unpacked(cache, 0))
+                .hasParentRaw(volume.resolve(".native-" + Files.getOwner(foreign).getName()))
+                .isNotEmptyDirectory();
+        assertThat(foreign).isEmptyDirectory();
+    }
+
+    @Test
+    void aTableOfANewerFormatIsBlamedOnTheVersionOfTheLibrary(@TempDir Path volume) throws Exception {
+        Path log = volume.resolve("log");
+        RocksStore.open(log, false).close();
+        Path table;
+        try (RocksDB db = RocksDB.open(log.toString());
+                FlushOptions flush = new FlushOptions()) {
+            db.put(new byte[1], new byte[1]);
+            db.flush(flush);
+            table = Path.of(log.toString(), db.getLiveFilesMetaData().get(0).fileName());
+        }
+        byte[] bytes = Files.readAllBytes(table);
+        // A table ends with its format version and a magic number.
+        bytes[bytes.length - Long.BYTES - Integer.BYTES] = 99;
+        Files.write(table, bytes);
+
+        StoredNode.refused(
+                ErrorCode.STORAGE_FAILED,
+                "a newer RocksDB than this program's " + RocksDB.rocksdbVersion(),
+                () -> RocksStore.open(log, false));
+    }
+}
