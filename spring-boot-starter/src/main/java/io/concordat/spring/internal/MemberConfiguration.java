@@ -51,7 +51,7 @@ public final class MemberConfiguration {
         if (timeout != null) {
             builder.set("client.timeout", timeout.toMillis() + "ms");
         }
-        member.settings().forEach(builder::set);
+        member.settingsByKey().forEach(builder::set);
         return builder.onFailure(breakLiveness(context)).start();
     }
 

@@ -1,6 +1,9 @@
 package io.concordat.spring.internal;
 
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -14,6 +17,28 @@ record MemberProperties(
         CLUSTER,
         SINGLE,
         IN_MEMORY
+    }
+
+    /**
+     * The settings under the names of {@code node.toml}. Spring does not relax the keys of a map, and the name of an
+     * environment variable has no dash. Of two spellings the first wins, because its source has precedence.
+     */
+    Map<String, String> settingsByKey() {
+        Map<String, String> byKey = new LinkedHashMap<>();
+        settings.forEach((spelling, value) -> byKey.putIfAbsent(key(spelling), value));
+        return byKey;
+    }
+
+    private static String key(String spelling) {
+        return ConfigKeys.all().stream()
+                .map(ConfigKey::name)
+                .filter(name -> withoutSeparators(name).equalsIgnoreCase(withoutSeparators(spelling)))
+                .findFirst()
+                .orElse(spelling);
+    }
+
+    private static String withoutSeparators(String name) {
+        return name.replaceAll("[-._]", "");
     }
 
     /** Bound as text: Spring would look for a relative {@link Path} on the class path and in the servlet context. */
