@@ -10,7 +10,8 @@ module io.concordat.remote {
     exports io.concordat.remote;
     exports io.concordat.node.config;
     exports io.concordat.files to
-            io.concordat.node;
+            io.concordat.node,
+            io.concordat.spring;
 
     uses io.concordat.protocol.ProtocolFactory;
 }

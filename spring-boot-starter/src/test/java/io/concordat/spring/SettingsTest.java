@@ -20,7 +20,8 @@ class SettingsTest {
                 .withBean("sum", Sum.class, Sum::new)
                 .withPropertyValues(
                         "concordat.member.mode=in-memory", "concordat.member.settings.changes.kept-bytes=invalid")
-                .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(variables))
+                .withInitializer(
+                        context -> context.getEnvironment().getPropertySources().addFirst(variables))
                 .run(context -> assertThat(context).hasNotFailed().hasBean("concordatNode"));
     }
 }

@@ -134,8 +134,8 @@ final class NativeLibrary {
             if (!Files.exists(cache, LinkOption.NOFOLLOW_LINKS) || !Files.isWritable(parent)) {
                 throw e;
             }
-            return ownDirectory(
-                    parent.resolve(cache.getFileName() + "-" + ownerOfNewFiles(parent).getName()));
+            return ownDirectory(parent.resolve(
+                    cache.getFileName() + "-" + ownerOfNewFiles(parent).getName()));
         }
     }
 

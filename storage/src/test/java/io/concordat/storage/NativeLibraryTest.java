@@ -18,7 +18,8 @@ class NativeLibraryTest {
         Path cache = Files.createSymbolicLink(volume.resolve(".native"), foreign);
 
         assertThat(NativeLibrary.unpacked(cache, 0))
-                .hasParentRaw(volume.resolve(".native-" + Files.getOwner(foreign).getName()))
+                .hasParentRaw(
+                        volume.resolve(".native-" + Files.getOwner(foreign).getName()))
                 .isNotEmptyDirectory();
         assertThat(foreign).isEmptyDirectory();
     }
