@@ -35,9 +35,28 @@ final class Results {
                 : new Operation(o.id(), o.process(), o.f(), o.key(), o.argument(), result, true, o.interval());
     }
 
+    /** Whether the meaning of nil matters to this operation, as it was recorded. */
+    boolean readsNil(Operation o) {
+        if (!o.completed()) {
+            return false;
+        }
+        return switch (model) {
+            case "register", "cas-register", "kv" -> isNil(o.result()) && (o.f().equals("read") || o.f().equals("get"));
+            case "multi-register" ->
+                o.result() instanceof List<?> steps
+                        && steps.stream()
+                                .anyMatch(s -> s instanceof List<?> step && step.size() > 2 && step.get(2) == null);
+            default -> isNil(o.result()) && nothing(o) != null;
+        };
+    }
+
+    private boolean isNil(@Nullable Object result) {
+        return result == null || (log && result.equals(HistoryBuilder.ABSENT));
+    }
+
     private @Nullable Object result(Operation o) {
         Object result = o.result();
-        if (result == null || (log && result.equals(HistoryBuilder.ABSENT))) {
+        if (isNil(result)) {
             return nilIsAbsent ? nothing(o) : null;
         }
         if (json && result instanceof String word && isKeyword(word, o)) {

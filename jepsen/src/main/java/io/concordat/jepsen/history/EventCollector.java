@@ -41,6 +41,10 @@ final class EventCollector {
     }
 
     void accept(Map<String, @Nullable Object> fields, long line) {
+        if (!fields.containsKey("process") && !fields.containsKey("f")) {
+            throw new MalformedHistoryException("line " + line
+                    + ": expected an event with :process, :type, :f and :value, not a map with other keys");
+        }
         if (!(fields.get("process") instanceof Long process)) {
             throw expected("a number or :nemesis as :process", fields.get("process"), line);
         }
@@ -89,7 +93,8 @@ final class EventCollector {
 
     Recording finish(String format) {
         if (calls == 0) {
-            throw new MalformedHistoryException("no client has called an operation in it (read as " + format + ")");
+            throw new MalformedHistoryException("no client has called an operation in it (read as " + format + ")"
+                    + (format.equals("log") ? "; EDN and JSON must have no other text before the events" : ""));
         }
         return new Recording(builder.finish(), failed, format);
     }

@@ -57,7 +57,7 @@ public record Operation(
         if (value instanceof Long number) {
             return number;
         }
-        throw malformed("a number, not " + Edn.write(value));
+        throw malformed((value instanceof Number ? "an integer of 64 bits" : "a number") + ", not " + Edn.write(value));
     }
 
     /** For models: {@code value}; throws when there is none. */

@@ -3,6 +3,7 @@ package io.concordat.jepsen.model;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.Operation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -96,13 +97,23 @@ public final class CollectionModels {
                 case "contains" -> {
                     Object result = operation.result();
                     Object said = result instanceof List<?> ? operation.element(result, 1) : result;
-                    return said == null || said.equals(state.contains(argument)) ? state : null;
+                    return said == null || said.equals(state.contains(askedFor(operation))) ? state : null;
                 }
                 case "read" -> {
                     return fits(state, operation.result()) ? state : null;
                 }
                 default -> throw operation.unknownTo("set");
             }
+        }
+
+        /** A call may leave room for its answer, as in [element nil], or leave the choice to the client. */
+        private static @Nullable Object askedFor(Operation contains) {
+            Object argument = contains.argument();
+            if (contains.result() instanceof List<?> answer
+                    && (argument == null || argument.equals(Arrays.asList(answer.get(0), null)))) {
+                return answer.get(0);
+            }
+            return argument;
         }
 
         private static boolean fits(Set<Object> state, @Nullable Object result) {
