@@ -53,6 +53,18 @@ public final class Simulation {
         return workload(Workload.of(machine, command, query));
     }
 
+    /**
+     * The same for lambdas. Their argument is a {@link io.concordat.runtime.HostRuntime.RandomSource} that also has the
+     * types of the first release.
+     */
+    @SuppressWarnings({"deprecation", "overloads"}) // the compiler prefers the subtype, so no call is ambiguous
+    public Simulation machine(
+            Supplier<StateMachine> machine,
+            io.concordat.simulation.workload.Workload.Source command,
+            io.concordat.simulation.workload.Workload.Source query) {
+        return workload(Workload.of(machine, command, query));
+    }
+
     /** As {@link #machine}, with a model that checks the replies. */
     public Simulation workload(Workload other) {
         return changed(p -> p.workload = other);
@@ -142,6 +154,12 @@ public final class Simulation {
 
     public Simulation trace(Trace other) {
         return changed(p -> p.trace = other);
+    }
+
+    /** @deprecated use {@link #workload} */
+    @Deprecated
+    public Simulation withWorkload(io.concordat.simulation.workload.Workload other) {
+        return workload(new Workload(other.machine(), other.command(), other.query(), other.model()::get));
     }
 
     /** @deprecated use {@link #trace} */

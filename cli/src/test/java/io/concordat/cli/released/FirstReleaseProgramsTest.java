@@ -36,6 +36,7 @@ import io.concordat.node.config.ConfigRefused;
 import io.concordat.node.config.NodeFile;
 import io.concordat.raft.RaftFactory;
 import io.concordat.replica.StartRefused;
+import io.concordat.runtime.RandomSource;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.Services;
 import io.concordat.services.counter.CounterClient;
@@ -50,6 +51,8 @@ import io.concordat.services.lock.client.LockRequest;
 import io.concordat.services.lock.client.StaleFenceException;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Trace;
+import io.concordat.simulation.time.SeededRandom;
+import io.concordat.simulation.workload.Workload;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -180,13 +183,44 @@ class FirstReleaseProgramsTest {
     void aSimulationIsTraced() {
         ByteArrayOutputStream trace = new ByteArrayOutputStream();
         Simulation.of(new RaftFactory())
-                .machine(Echo::new, random -> Bytes.utf8("c" + random.nextLong()), random -> Bytes.utf8("q"))
+                .machine(Echo::new, random -> commandFrom(random), random -> queryFrom(random))
                 .with(plan -> plan.withTrace(Trace.to(new PrintStream(trace, true, StandardCharsets.UTF_8))))
                 .time(ofSeconds(1))
                 .seeds(1, 1)
                 .run()
                 .orThrow();
         assertThat(trace.size()).isPositive();
+    }
+
+    @Test
+    void aSimulationAsksItsModel() {
+        Workload.Model silent = new Workload.Model() {
+            @Override
+            public Bytes reply(long place, Bytes command, Bytes replied) {
+                return Bytes.EMPTY;
+            }
+
+            @Override
+            public Bytes answer(long place, Bytes query, Bytes answered) {
+                return answered;
+            }
+        };
+        Workload workload =
+                new Workload(Echo::new, random -> commandFrom(random), random -> queryFrom(random), () -> silent);
+        Simulation simulation = Simulation.of(new RaftFactory())
+                .with(plan -> plan.withWorkload(workload))
+                .faults("none")
+                .time(ofSeconds(2))
+                .seeds(1, 1);
+        assertThat(simulation.run().failures()).hasSize(1);
+    }
+
+    private static Bytes commandFrom(SeededRandom random) {
+        return Bytes.utf8("c" + random.below(100));
+    }
+
+    private static Bytes queryFrom(RandomSource random) {
+        return Bytes.utf8("q" + random.nextLong(100));
     }
 
     private static final class Echo implements StateMachine {
