@@ -33,10 +33,12 @@ import io.concordat.remote.Protocols;
 import io.concordat.runtime.ThreadRuntime;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.RocksDisk;
+import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +102,9 @@ public final class RunningNode extends HostedNode {
         List<HostedGroup> groups = StateMachines.groups(cluster, machines, own.settings());
         long spareHeap = NodeHeap.of(cluster.settings(), own.settings(), groups).check(own.heapBytes());
         Ed25519Key key = key(home, entry);
+        if (cluster.nodes().size() == 1) {
+            requireData(home.resolve(NodeFile.DATA));
+        }
         ThreadRuntime runtime = new ThreadRuntime("node-" + entry.node());
         RunningNode node;
         @Nullable RocksDisk disk = null;
@@ -222,6 +227,21 @@ public final class RunningNode extends HostedNode {
     public void crash() {
         setup.transport().close();
         close();
+    }
+
+    /** Without its data, the only member would wait for ever for others to recover from. */
+    private static void requireData(Path data) throws StartRefused {
+        try {
+            if (Files.notExists(data) || Volume.holdsNoFile(data)) {
+                throw new StartRefused(
+                        ErrorCode.STORAGE_FAILED,
+                        data + " is empty or missing, and there is no other node to recover from. Mount its volume or"
+                                + " restore a backup. If the node has never run, copy the file data/IDENTITY that"
+                                + " init wrote into it");
+            }
+        } catch (IOException e) {
+            throw refused(e);
+        }
     }
 
     private static Ed25519Key key(Path home, NodeEntry entry) {

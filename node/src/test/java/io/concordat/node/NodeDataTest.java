@@ -93,6 +93,20 @@ class NodeDataTest {
         }
     }
 
+    @Test
+    void theOnlyNodeRefusesAnEmptyVolumeUntilItHasItsIdentity() throws Exception {
+        Path first = Files.move(identity, temporary.resolve("IDENTITY"));
+        Files.createDirectory(data.resolve("lost+found"));
+        assertThatThrownBy(this::start)
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContainingAll("no other node", "data/IDENTITY");
+
+        Files.copy(first, identity);
+        try (RunningNode running = start()) {
+            assertThat(running.status("main").role()).isNotEqualTo("recovery");
+        }
+    }
+
     /** {@code init} wrote the file; an operator copies it to the host again while the node runs. */
     @Test
     @Timeout(60)

@@ -87,6 +87,12 @@ public final class DataDirectory implements AutoCloseable {
             if (!isEmpty(path) && !Files.exists(path.resolve("log/CURRENT"))) {
                 throw new StorageException(ErrorCode.STORAGE_FAILED, path + " holds data but no IDENTITY");
             }
+            if (isEmpty(path)) {
+                LOG.warn(
+                        "{} is empty, so it counts as a lost disk. Only if the cluster has never served: stop the"
+                                + " node, empty the directory again, and copy the data/IDENTITY of init into it",
+                        path);
+            }
             Identity lost = new Identity(cluster, node, false);
             lost.write(file);
             return lost;

@@ -156,6 +156,14 @@ public final class PeerIncarnations {
 
         private void begin() {
             lost = true;
+            if (context.setup().genesis().members().size() == 1) {
+                LOG.error(
+                        "group {}: its only member lost its disk state ({}), and has no other to recover from. Mount"
+                                + " its volume, restore a backup, or create a new group",
+                        context.group().name(),
+                        protocol.status().recovery());
+                return;
+            }
             LOG.warn(
                     "group {}: this replica lost its disk state ({}). It does not count towards the quorum until the"
                             + " other members have confirmed its recovery. Avoid taking another disk offline",
