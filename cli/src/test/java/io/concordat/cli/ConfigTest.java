@@ -57,6 +57,19 @@ class ConfigTest {
     }
 
     @Test
+    void aClusterShowsTheValuesOfItsNodesAndSaysWhenTheyDiffer() throws Exception {
+        String dir = home.resolve("c").toString();
+        Ran.concordat("init", dir, "--set", "log.sync=false").exits(0);
+        assertThat(printed(Ran.json("config", "print", "--cluster", dir)).get("log.sync"))
+                .containsEntry("value", "false")
+                .containsEntry("from", "node.toml");
+
+        Files.writeString(home.resolve("c/node-2/node.toml"), "node = 2\n");
+        assertThat(Ran.json("config", "print", "--cluster", dir).exits(0).err())
+                .contains("different settings", "node-1");
+    }
+
+    @Test
     void F39_aKeyWithItsOwnSectionIsRefusedUnderSettings() throws Exception {
         Path dir = home.resolve("c");
         Ran.concordat("init", dir.toString(), "--nodes", "1").exits(0);

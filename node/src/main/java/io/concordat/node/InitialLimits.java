@@ -25,7 +25,8 @@ final class InitialLimits {
     /** Throws {@link io.concordat.files.ConfigRefused} if the chosen limits do not fit the heap. */
     static void addToCluster(SortedMap<String, String> agreed, int groups, Settings own) {
         // All remote clients share one key. A quarter of limits.connections stays for the other keys.
-        agreed.putIfAbsent("limits.connections-per-client", "768");
+        long shared = 3L * ConfigKeys.limits(Settings.of(agreed)).connections() / 4;
+        agreed.putIfAbsent("limits.connections-per-client", Long.toString(shared));
         // They all connect at once after a change of leader, and must not evict each other while they wait.
         agreed.putIfAbsent("limits.half-open-connections", "768");
         long heap = ConfigKeys.bytes(own, "jvm.heap");

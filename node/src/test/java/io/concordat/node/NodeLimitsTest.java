@@ -73,6 +73,17 @@ class NodeLimitsTest {
     }
 
     @Test
+    void initLeavesAQuarterOfTheChosenConnectionsToOtherKeys() {
+        for (int connections : new int[] {100, 4_000}) {
+            TreeMap<String, String> agreed = new TreeMap<>();
+            agreed.put("limits.connections", "" + connections);
+            InitialLimits.addToCluster(agreed, 1, Settings.NONE);
+
+            assertThat(agreed).containsEntry("limits.connections-per-client", "" + connections / 4 * 3);
+        }
+    }
+
+    @Test
     void initLeavesRoomForChangesAndForHundredsOfClientsOfOneKey() {
         TreeMap<String, String> agreed = new TreeMap<>();
         InitialLimits.addToCluster(agreed, 31, Settings.NONE);

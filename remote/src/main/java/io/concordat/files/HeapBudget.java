@@ -38,7 +38,8 @@ public final class HeapBudget {
                 "the limits need " + needed / MIB + "MiB of heap, and jvm.heap = " + heap / MIB + "MiB has "
                         + room(heap) / MIB + "MiB for them: " + keys
                         + (groups > 1 ? ", for " + groups + " groups" : ""),
-                "jvm.heap = " + (heapFor(needed) / MIB) + "MiB or more, or in cluster.toml " + smaller);
+                "jvm.heap = " + (heapFor(needed) / MIB) + "MiB or more, or in cluster.toml "
+                        + (smaller.isEmpty() ? "the defaults of these limits" : smaller));
     }
 
     /** The part of {@code heap} that the limits leave free; negative if they need more. */

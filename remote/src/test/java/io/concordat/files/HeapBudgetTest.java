@@ -40,6 +40,14 @@ class HeapBudgetTest {
     }
 
     @Test
+    void aRaisedLimitThatDoesNotFitIsRefusedWithTheDefaultsAsAdvice() {
+        Settings raised = Settings.of(new TreeMap<>(Map.of("limits.state-bytes", "1GiB")));
+        assertThatThrownBy(() -> HeapBudget.check(raised, 1, Units.bytes("512MiB")))
+                .isInstanceOfSatisfying(
+                        ConfigRefused.class, e -> assertThat(e.expected()).endsWith("the defaults of these limits"));
+    }
+
+    @Test
     void X2_limitsThatDoNotFitAreRefusedWithValuesThatDo() {
         assertThatThrownBy(() -> HeapBudget.check(Settings.NONE, 1, Units.bytes("128MiB")))
                 .hasMessageContaining("jvm.heap = 128MiB")

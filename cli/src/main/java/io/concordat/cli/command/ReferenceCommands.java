@@ -130,9 +130,7 @@ public final class ReferenceCommands {
                 @Mixin Output output) {
             Path directory = home == null ? target.directory() : home;
             ClusterFile cluster = ClusterFile.read(directory.resolve(ClusterFile.NAME));
-            Settings own = Files.exists(directory.resolve(NodeFile.NAME))
-                    ? NodeFile.read(directory).settings()
-                    : Settings.NONE;
+            Settings own = nodeSettings(directory, cluster);
             // Keys outside [settings] in cluster.toml.
             List<String> groups = cluster.groups().stream()
                     .map(ClusterFile.GroupEntry::name)
@@ -152,6 +150,27 @@ public final class ReferenceCommands {
                         "from", value == null ? "default" : key.scope().file()));
             }
             output.list(rows);
+        }
+
+        /** Those of the node in {@code directory}, else those of the first node below it. */
+        private static Settings nodeSettings(Path directory, ClusterFile cluster) {
+            if (Files.exists(directory.resolve(NodeFile.NAME))) {
+                return NodeFile.read(directory).settings();
+            }
+            List<Path> homes = cluster.nodes().stream()
+                    .map(entry -> directory.resolve("node-" + entry.node()))
+                    .filter(home -> Files.isReadable(home.resolve(NodeFile.NAME)))
+                    .toList();
+            if (homes.isEmpty()) {
+                Output.say("No node.toml can be read here, so its keys show their defaults.");
+                return Settings.NONE;
+            }
+            List<Settings> all =
+                    homes.stream().map(home -> NodeFile.read(home).settings()).toList();
+            if (all.stream().map(Settings::values).distinct().count() > 1) {
+                Output.say("The nodes have different settings. These are those of " + homes.get(0) + ".");
+            }
+            return all.get(0);
         }
     }
 
