@@ -30,14 +30,17 @@ final class CheckedCodec<T> {
 
     @Nullable
     T decode(Bytes bytes) throws MalformedException {
-        if (bytes.equals(codec.nullBytes())) {
-            return null;
-        }
-        T value = codec.decode(bytes);
+        T value = decodeStored(bytes);
         if (value == null && !bytes.equals(encodedNull())) {
             throw new MalformedException(this + " returned null from decode");
         }
         return value;
+    }
+
+    /** Null is passed on, because logged commands that have read it must keep their results. */
+    @Nullable
+    T decodeStored(Bytes bytes) throws MalformedException {
+        return bytes.equals(codec.nullBytes()) ? null : codec.decode(bytes);
     }
 
     @SuppressWarnings("NullAway") // Only a call shows whether the codec accepts null.

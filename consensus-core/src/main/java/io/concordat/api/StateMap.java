@@ -55,7 +55,7 @@ public final class StateMap<V> {
 
     private @Nullable V decode(String key, Bytes value) {
         try {
-            return codec.decode(value);
+            return codec.decodeStored(value);
         } catch (MalformedException e) {
             throw new IllegalStateException(
                     "the state holds a value that its codec cannot read: " + e.getMessage() + "; key '" + key + "', "

@@ -147,6 +147,8 @@ public final class ThreadRuntime implements HostRuntime {
      * <p>An exception of a task goes to the handler and does not end the loop.
      */
     public static final class ThreadLoop implements Loop {
+        private static final int FEW_TIMERS = 1_024;
+
         private final MpscQueue<Runnable> tasks = new MpscQueue<>();
         private final PriorityQueue<Pending> timers = new PriorityQueue<>();
         private final Clock clock;
@@ -154,6 +156,7 @@ public final class ThreadRuntime implements HostRuntime {
         private final Thread thread;
         private final boolean lasting;
         private long timerOrder;
+        private int purgeAt = FEW_TIMERS;
         /** True while a thread runs tasks: the loop's own, or that of a caller. Guards all confined state. */
         private final AtomicBoolean busy = new AtomicBoolean();
 
@@ -349,6 +352,16 @@ public final class ThreadRuntime implements HostRuntime {
         private void add(Pending timer) {
             timer.order = timerOrder++;
             timers.add(timer);
+            // Each call with a long timeout leaves a cancelled timer that is not due for a long time.
+            if (timers.size() >= purgeAt) {
+                timers.removeIf(each -> each.task == null);
+                purgeAt = Math.max(FEW_TIMERS, 2 * timers.size());
+            }
+        }
+
+        /** Cancelled ones included. Only for tasks of this loop. */
+        int queuedTimers() {
+            return timers.size();
         }
 
         private void guarded(Runnable task) {
@@ -360,7 +373,7 @@ public final class ThreadRuntime implements HostRuntime {
             }
         }
 
-        /** A cancelled timer stays queued until it is due, but its task can be garbage collected. */
+        /** A cancelled timer may stay queued until it is due, but its task can be garbage collected. */
         private static final class Pending implements Timer, Comparable<Pending> {
             private final long dueNanos;
             private volatile @Nullable Runnable task;

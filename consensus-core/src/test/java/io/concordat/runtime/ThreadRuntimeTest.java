@@ -354,4 +354,16 @@ class ThreadRuntimeTest {
             throw new AssertionError(e);
         }
     }
+
+    @Test
+    void cancelledTimersDoNotPileUpBehindAnEarlierOne() throws Exception {
+        ThreadLoop loop = (ThreadLoop) runtime.newLoop("timers");
+        loop.schedule(TimeUnit.HOURS.toNanos(1), () -> {});
+        for (int i = 0; i < 20_000; i++) {
+            loop.schedule(TimeUnit.DAYS.toNanos(1), () -> {}).cancel();
+        }
+        CompletableFuture<Integer> queued = new CompletableFuture<>();
+        loop.execute(() -> queued.complete(loop.queuedTimers()));
+        assertThat(queued.get()).isBetween(1, 2_000);
+    }
 }

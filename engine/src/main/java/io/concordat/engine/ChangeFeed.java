@@ -2,9 +2,12 @@ package io.concordat.engine;
 
 import io.concordat.api.Changes;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.runtime.internal.Uninterruptibly;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -21,6 +24,8 @@ public final class ChangeFeed {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
     /** Short, so that no thread outlives a closed node. */
     private static final long IDLE_MILLIS = 100;
+
+    private static final Duration LAST_CALLS = Duration.ofSeconds(1);
 
     /** Runs listeners of programs. They may block: each gets a thread while it has something to do. */
     public static final Executor LISTENERS = new ThreadPoolExecutor(
@@ -104,6 +109,28 @@ public final class ChangeFeed {
         return subscription;
     }
 
+    /**
+     * The node has stopped. The listeners of this feed and its siblings get a second for the remaining changes; then
+     * they are interrupted and get no more. A listener may call it.
+     */
+    void endListeners() {
+        List<Subscription> all;
+        CountDownLatch idle;
+        synchronized (memory) {
+            all = memory.feeds.stream()
+                    .flatMap(feed -> feed.subscriptions.stream())
+                    .toList();
+            List<Subscription> busy =
+                    all.stream().filter(Subscription::runsElsewhere).toList();
+            idle = new CountDownLatch(busy.size());
+            busy.forEach(each -> each.whenIdle = idle::countDown);
+        }
+        Uninterruptibly.await(LAST_CALLS, idle::await);
+        synchronized (memory) {
+            all.forEach(Subscription::end);
+        }
+    }
+
     private static boolean overridesGap(Changes.Listener listener) {
         try {
             return listener.getClass().getMethod("gap", long.class).getDeclaringClass() != Changes.Listener.class;
@@ -128,6 +155,8 @@ public final class ChangeFeed {
         private long failures;
         private boolean running;
         private boolean closed;
+        private @Nullable Thread caller;
+        private Runnable whenIdle = () -> {};
 
         Subscription(long after, Changes.Listener listener) {
             this.delivered = after;
@@ -140,6 +169,17 @@ public final class ChangeFeed {
             if (!running && behind()) {
                 running = true;
                 LISTENERS.execute(this::deliver);
+            }
+        }
+
+        private boolean runsElsewhere() {
+            return running && !Thread.currentThread().equals(caller);
+        }
+
+        private void end() {
+            close();
+            if (caller != null && runsElsewhere()) {
+                caller.interrupt();
             }
         }
 
@@ -157,8 +197,11 @@ public final class ChangeFeed {
             synchronized (memory) {
                 if (!behind()) {
                     running = false;
+                    caller = null;
+                    whenIdle.run();
                     return null;
                 }
+                caller = Thread.currentThread();
                 if (delivered < kept.dropped()) {
                     delivered = kept.dropped();
                     return this::gap;

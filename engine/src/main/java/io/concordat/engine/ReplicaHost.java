@@ -314,6 +314,16 @@ public final class ReplicaHost implements AutoCloseable {
     /** As {@link #stop}, and waits for it through interrupts. Must not be called on loops and I/O threads. */
     @Override
     public void close() {
+        stopAndWait();
+        for (HostSetup.HostedGroup group : setup.groups()) {
+            ChangeFeed changes = group.changes();
+            if (changes != null) {
+                changes.endListeners();
+            }
+        }
+    }
+
+    private void stopAndWait() {
         stop(() -> {});
         if (Uninterruptibly.await(REPLICAS_STOP, released::await)) {
             return;

@@ -38,7 +38,8 @@ final class GroupDiagnosis {
 
     @Nullable
     String difference() {
-        return writes.difference();
+        String inState = writes.difference();
+        return inState == null ? writes.differingReply() : inState;
     }
 
     /** The status of a member may be older than a reply that it has sent. */
@@ -53,16 +54,22 @@ final class GroupDiagnosis {
     /** Replicas leave the exception out of a refusal, because its text may differ between them. */
     synchronized Outcome explain(Bytes request, Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused) {
-            for (Iterator<FailedCall> newest = failures.descendingIterator(); newest.hasNext(); ) {
-                FailedCall call = newest.next();
-                if (request.equals(call.request())
-                        && METHODS_BY_CODE
-                                .getOrDefault(refused.code(), Set.of())
-                                .contains(call.method())) {
-                    return new Outcome.Refused(refused.code(), refused.message() + "; " + call.describe(Printable::of));
-                }
+            Set<String> methods = METHODS_BY_CODE.getOrDefault(refused.code(), Set.of());
+            return new Outcome.Refused(refused.code(), refused.message() + cause(request, methods));
+        }
+        // A command that stops the members gets no answer.
+        return outcome instanceof Outcome.Unknown unknown
+                ? new Outcome.Unknown(unknown.message() + cause(request, Set.of("apply")))
+                : outcome;
+    }
+
+    private String cause(Bytes request, Set<String> methods) {
+        for (Iterator<FailedCall> newest = failures.descendingIterator(); newest.hasNext(); ) {
+            FailedCall call = newest.next();
+            if (request.equals(call.request()) && methods.contains(call.method())) {
+                return "; " + call.describe(Printable::of);
             }
         }
-        return outcome;
+        return "";
     }
 }

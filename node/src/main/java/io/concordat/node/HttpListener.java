@@ -60,7 +60,13 @@ final class HttpListener implements AutoCloseable {
     @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement
     private EventLoopGroup oneThread() {
         ThreadFactory netty = new DefaultThreadFactory("concordat-http", true);
-        ThreadFactory owned = task -> threads.adopt(netty.newThread(task));
+        // As with the server of the JDK, a program may return from main and go on serving.
+        boolean daemon = Thread.currentThread().isDaemon();
+        ThreadFactory owned = task -> {
+            Thread thread = threads.adopt(netty.newThread(task));
+            thread.setDaemon(daemon);
+            return thread;
+        };
         return new io.netty.channel.nio.NioEventLoopGroup(1, owned);
     }
 

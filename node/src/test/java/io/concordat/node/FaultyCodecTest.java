@@ -89,8 +89,7 @@ class FaultyCodecTest {
                 "reply encodes-null", List.of("FAILED", "codec of replies", "null from encode"),
                 "reply decodes-null", List.of("it was executed", "null from decode"),
                 "reply decode-throws", List.of("it was executed", "bad bytes"),
-                "store encodes-null", List.of("FAILED", "map 'values'", "null from encode"),
-                "store decodes-null", List.of("FAILED", "map 'values'", "key 'k'", "null from decode"));
+                "store encodes-null", List.of("FAILED", "map 'values'", "null from encode"));
         withGroup(
                 new Faulty(),
                 group -> errors.forEach((command, words) -> assertThatThrownBy(
@@ -106,5 +105,12 @@ class FaultyCodecTest {
             assertThat(group.submit("store null").join()).isNull();
             assertThat(group.query("k").join()).isNull();
         });
+    }
+
+    @Test
+    void aStoredValueThatIsDecodedAsNullCountsAsAbsent() {
+        withGroup(
+                new WithNull(),
+                group -> assertThat(group.submit("store decodes-null").join()).isNull());
     }
 }

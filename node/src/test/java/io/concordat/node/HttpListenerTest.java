@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,10 +18,15 @@ class HttpListenerTest {
     private final InetSocketAddress address =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), PortAllocator.freeRun(1));
     private final HttpListener listener;
+    private final Thread creator = Thread.currentThread();
+    private final CompletableFuture<Thread> server = new CompletableFuture<>();
     private final List<Socket> sockets = new ArrayList<>();
 
     HttpListenerTest() throws IOException {
-        listener = new HttpListener(address, path -> HttpExchange.Answer.text(200, path));
+        listener = new HttpListener(address, path -> {
+            server.complete(Thread.currentThread());
+            return HttpExchange.Answer.text(200, path);
+        });
     }
 
     @AfterEach
@@ -62,5 +68,11 @@ class HttpListenerTest {
         }
         assertThat(ask("GET /livez HTTP/1.1")).startsWith("HTTP/1.1 200");
         assertThat(sockets.get(0).getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void itKeepsTheJvmAliveIfItsCreatorDoes() throws IOException {
+        ask("GET /livez HTTP/1.1");
+        assertThat(server.join().isDaemon()).isEqualTo(creator.isDaemon());
     }
 }

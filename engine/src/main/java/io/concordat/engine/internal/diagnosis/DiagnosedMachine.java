@@ -90,13 +90,14 @@ public final class DiagnosedMachine implements StateMachine {
     private Bytes compared(String method, @Nullable Call call, Supplier<Bytes> work) {
         writes.clear();
         SortedMap<Bytes, Write> kept = new TreeMap<>();
+        Bytes reply = null;
         try {
-            Bytes reply = reported(method, lastCommand, work);
+            reply = reported(method, lastCommand, work);
             kept.putAll(writes); // The engine undoes those of a failed call.
             return reply;
         } finally {
             if (call != null) {
-                comparison.wrote(member, call, lastCommand, kept);
+                comparison.wrote(member, call, lastCommand, kept, reply);
             }
         }
     }

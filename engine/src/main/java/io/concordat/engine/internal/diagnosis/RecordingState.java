@@ -35,7 +35,9 @@ final class RecordingState implements KeyedState {
     }
 
     private void note(Bytes key, Write write) {
-        writes.merge(Bytes.concat(scope, key), write, (first, last) -> new Write(first.before(), last.after()));
+        synchronized (writes) {
+            writes.merge(Bytes.concat(scope, key), write, (first, last) -> new Write(first.before(), last.after()));
+        }
     }
 
     @Override

@@ -29,9 +29,9 @@ public final class WriteComparison {
     /** Identifies a call at all members. {@code at} completes {@code kind}: an index or a time. */
     record Call(String kind, long at, Bytes subject, long number) {}
 
-    private record Seen(int member, SortedMap<Bytes, Write> writes) {
+    private record Seen(int member, SortedMap<Bytes, Write> writes, @Nullable Bytes reply) {
         long bytes() {
-            long bytes = OVERHEAD_BYTES;
+            long bytes = OVERHEAD_BYTES + length(reply);
             for (Map.Entry<Bytes, Write> each : writes.entrySet()) {
                 bytes += OVERHEAD_BYTES
                         + each.getKey().length()
@@ -61,6 +61,7 @@ public final class WriteComparison {
     private long newestCommandIndex;
     private boolean stopped;
     private @Nullable String difference;
+    private @Nullable String differingReply;
 
     public WriteComparison(Function<Bytes, String> commandText) {
         this.commandText = commandText;
@@ -69,6 +70,11 @@ public final class WriteComparison {
     /** The first difference, explained; null if there is none. */
     public synchronized @Nullable String difference() {
         return difference;
+    }
+
+    /** The first command with equal writes and different replies, explained; null if there is none. */
+    public synchronized @Nullable String differingReply() {
+        return differingReply;
     }
 
     public synchronized long newestCommandIndex() {
@@ -85,14 +91,15 @@ public final class WriteComparison {
         first.clear();
     }
 
-    synchronized void wrote(int member, Call call, @Nullable Bytes command, SortedMap<Bytes, Write> writes) {
+    synchronized void wrote(
+            int member, Call call, @Nullable Bytes command, SortedMap<Bytes, Write> writes, @Nullable Bytes reply) {
         if (stopped) {
             return;
         }
         if (command != null) {
             newestCommandIndex = Math.max(newestCommandIndex, call.at());
         }
-        Seen now = new Seen(member, writes);
+        Seen now = new Seen(member, writes, reply);
         Seen earlier = first.putIfAbsent(call, now);
         if (earlier == null) {
             keptBytes += now.bytes();
@@ -104,6 +111,12 @@ public final class WriteComparison {
                     earlier,
                     now,
                     call.kind() + " " + call.at() + (command == null ? "" : ", " + commandText.apply(command)));
+        } else if (differingReply == null && command != null && !Objects.equals(earlier.reply(), reply)) {
+            differingReply =
+                    "The reply to " + call.kind() + " " + call.at() + ", " + commandText.apply(command) + ", is "
+                            + Printable.value(earlier.reply(), reply) + " on member " + earlier.member() + ", but "
+                            + Printable.value(reply, earlier.reply()) + " on member " + member
+                            + ". Replies are part of the state, so they must be deterministic too.";
         }
     }
 

@@ -91,13 +91,18 @@ final class CurrentCommand implements Command {
     @Override
     public void emit(Bytes toSession, Bytes event) {
         calls.checkWrite("an event was emitted");
-        emitted.add(new Emitted(Objects.requireNonNull(toSession), Objects.requireNonNull(event)));
+        // A call may use several threads.
+        synchronized (emitted) {
+            emitted.add(new Emitted(Objects.requireNonNull(toSession), Objects.requireNonNull(event)));
+        }
     }
 
     @Override
     public void publishChange(Bytes command, Bytes reply) {
         calls.checkWrite("a change was published");
-        published.add(new Change(Objects.requireNonNull(command), Objects.requireNonNull(reply)));
+        synchronized (published) {
+            published.add(new Change(Objects.requireNonNull(command), Objects.requireNonNull(reply)));
+        }
     }
 
     boolean hasPublished() {

@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
  * The keyed state as a state machine gets it.
  *
  * @param takesWrite asked before each write: false to skip it. It throws to refuse the write
+ * @param lock the same for all scopes. A call may use several threads, as a parallel stream does
  */
-record GuardedState(KeyedState state, BooleanSupplier takesWrite) implements KeyedState {
+record GuardedState(KeyedState state, BooleanSupplier takesWrite, Object lock) implements KeyedState {
     @Override
     public @Nullable Bytes get(Bytes key) {
-        return state.get(key);
+        synchronized (lock) {
+            return state.get(key);
+        }
     }
 
     @Override
@@ -25,22 +28,31 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite) implements Key
     @Override
     public void put(Bytes key, Bytes value) {
         if (takesWrite.getAsBoolean()) {
-            state.put(key, value);
+            synchronized (lock) {
+                state.put(key, value);
+            }
         }
     }
 
     @Override
     public boolean remove(Bytes key) {
-        return takesWrite.getAsBoolean() && state.remove(key);
+        if (!takesWrite.getAsBoolean()) {
+            return false;
+        }
+        synchronized (lock) {
+            return state.remove(key);
+        }
     }
 
     @Override
     public View freeze() {
-        return state.freeze();
+        synchronized (lock) {
+            return state.freeze();
+        }
     }
 
     @Override
     public KeyedState scoped(Bytes prefix) {
-        return new GuardedState(state.scoped(prefix), takesWrite);
+        return new GuardedState(state.scoped(prefix), takesWrite, lock);
     }
 }

@@ -92,6 +92,13 @@ public final class MachineCalls {
         return running;
     }
 
+    /** Interrupts {@code call} if it still runs. Any thread. */
+    public synchronized void interrupt(Call call) {
+        if (call.equals(running)) {
+            call.thread().interrupt();
+        }
+    }
+
     /** Interrupts the running call. It and all later ones end with a {@link CancellationException}. Any thread. */
     public synchronized void cancel() {
         cancelled = true;

@@ -89,7 +89,7 @@ final class MachineOpener {
     private void call(StateMachine machine, FrozenState before) {
         try {
             calls.writing("open", () -> {
-                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite));
+                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite, state));
                 return true;
             });
         } catch (MachineFailure e) {

@@ -74,6 +74,7 @@ final class Applier {
     final DivergenceWatch divergence;
     private final MachineCalls calls;
     private final StructureSamples samples;
+    private final SlowQueries slowQueries = new SlowQueries();
     private final boolean mayRunInline;
     private final TreeMap<Long, List<PendingReads.Read>> reads = new TreeMap<>();
     private final TreeMap<Long, List<Consumer<@Nullable FrozenGroup>>> freezes = new TreeMap<>();
@@ -373,6 +374,11 @@ final class Applier {
     }
 
     private void answer(PendingReads.Read query) {
+        if (slowQueries.isRepeated(query)) {
+            query.answer(noAnswer(query, ErrorCode.REPLY_DROPPED, "this query was answered before"));
+            return;
+        }
+        long began = clock.monotonicNanos();
         Frame reply;
         try {
             Bytes answer = machine().query(query.query());
@@ -387,6 +393,7 @@ final class Applier {
         } catch (IllegalStateException e) {
             reply = noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
         }
+        slowQueries.took(query, clock.monotonicNanos() - began);
         query.answer(reply);
     }
 

@@ -4,13 +4,14 @@ import io.concordat.api.Condition;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineCalls.Call;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a state machine that holds up its group. A call that does not return is not failed: a timeout would give
+ * Reports a state machine that holds up its group. A command that does not return is not failed: a timeout would give
  * different results on different replicas. The watch runs on the read loop, which never calls users' code.
  */
 final class BlockedCallWatch {
@@ -18,6 +19,10 @@ final class BlockedCallWatch {
     private static final long PERIOD_NANOS = 500_000_000;
     /** Checks are counted instead of time, so that a pause of the whole process is not blamed on the machine. */
     private static final int CHECKS = 6;
+    /** These calls may fail on one replica alone. A client repeats a query at each member, and would block them all. */
+    private static final Set<String> INTERRUPTIBLE = Set.of("query", "metrics", "isFast");
+    /** The default timeout of a client. */
+    private static final int CHECKS_TO_INTERRUPT = 20;
     /** The next checkpoint makes up for a single missing one. */
     private static final int MISSED_CHECKPOINTS = 2;
 
@@ -108,6 +113,8 @@ final class BlockedCallWatch {
                         context.group().name(),
                         blocked,
                         stack);
+            } else if (checks >= CHECKS_TO_INTERRUPT && INTERRUPTIBLE.contains(call.method())) {
+                calls.interrupt(call);
             }
         }
     }
