@@ -139,7 +139,9 @@ class UnrulyCodeTest {
             CompletableFuture<Outcome> query = cluster.group("g").query(GO);
             assertThat(query.join()).asString().contains("INTERNAL", "InterruptedException");
             assertThat(submit(cluster)).isEqualTo("done");
-assertThat(cluster.exceptions("g")).as("the repeated copies of the query did not run").hasSize(1);
+            assertThat(cluster.exceptions("g"))
+                    .as("the repeated copies of the query did not run")
+                    .hasSize(1);
         }
     }
 }

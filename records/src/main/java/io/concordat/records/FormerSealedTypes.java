@@ -8,7 +8,10 @@ import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code [name, value]} of a record or an enum that has left its sealed interface since. */
+/**
+ * Reads {@code [name, value]} of a record or an enum that has left its sealed interface since. Jackson also writes a
+ * {@code Double} in that way if it is infinite or NaN, and then does not expect it.
+ */
 final class FormerSealedTypes extends DeserializationProblemHandler {
     @Override
     public Object handleUnexpectedToken(
@@ -19,7 +22,7 @@ final class FormerSealedTypes extends DeserializationProblemHandler {
             @Nullable String message)
             throws IOException {
         if (token != JsonToken.START_ARRAY
-                || !(type.isRecordType() || type.isEnumType())
+                || !(type.isRecordType() || type.isEnumType() || type.hasRawClass(Double.class))
                 || !type.getRawClass().getSimpleName().equals(parser.nextTextValue())
                 || parser.nextToken() == JsonToken.START_ARRAY) {
             return NOT_HANDLED;

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -62,6 +63,9 @@ final class ScalarTypes extends SimpleModule {
         // JDK 19 has changed the digits that toString() gives for some numbers, such as 2e23.
         key(Double.class, number -> NumberOutput.toString(number, true), Double::valueOf);
         key(Float.class, number -> NumberOutput.toString(number, true), Float::valueOf);
+        // The URI ends with a slash if the path is a directory on this host.
+        write(Path.class, (path, out) -> out.writeString(path.toUri().toString().replaceFirst("(?<=[^/:])/$", "")));
+
         key(Bytes.class, Bytes::toHex, Bytes::fromHex);
         write(
                 Bytes.class,

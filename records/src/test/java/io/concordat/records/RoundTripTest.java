@@ -8,7 +8,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
@@ -22,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A value comes back equal, or it is refused before any bytes exist. */
 class RoundTripTest {
@@ -257,5 +261,28 @@ class RoundTripTest {
         refused(new Chain(chain), "1000 levels");
         assertThatThrownBy(() -> RecordCodec.of(Chain.class).decode(Bytes.fromHex("bf646e657874".repeat(50_000))))
                 .hasMessageContaining("1000 levels");
+    }
+
+    record Range(Double most, List<Double> others, Optional<Double> least, Float ratio) {}
+
+    @Test
+    void boxedNumbersMayBeInfiniteOrNaN() {
+        for (double value : new double[] {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY}) {
+            comesBack(
+                    value,
+                    new Range(value, List.of(value, 1.0), Optional.of(value), (float) value),
+                    new Loose(Map.of("a", value)));
+        }
+    }
+
+    record Folder(Path path) {}
+
+    @Test
+    void theBytesOfAPathDoNotDependOnTheFileSystem(@TempDir Path parent) throws IOException {
+        Folder folder = new Folder(parent.resolve("new"));
+        Bytes before = encode(folder);
+        Files.createDirectory(folder.path());
+        assertThat(encode(folder)).isEqualTo(before);
+        comesBack(folder, new Folder(parent.getRoot()));
     }
 }
