@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,8 @@ public final class ChangeFeed {
     /** Short, so that no thread outlives a closed node. */
     private static final long IDLE_MILLIS = 100;
 
+    private static final long FIRST_GAP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long LONGEST_GAP_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(8);
     private static final Duration LAST_CALLS = Duration.ofSeconds(1);
 
     /** Runs listeners of programs. They may block: each gets a thread while it has something to do. */
@@ -153,6 +156,10 @@ public final class ChangeFeed {
         private final boolean takesGaps;
         private long delivered;
         private long failures;
+        /** Not 0 while the last call of {@code gap} has failed. */
+        private long gapPauseNanos;
+
+        private long gapAgainAtNanos;
         private boolean running;
         private boolean closed;
         private @Nullable Thread caller;
@@ -169,6 +176,8 @@ public final class ChangeFeed {
             if (!running && behind()) {
                 running = true;
                 LISTENERS.execute(this::deliver);
+            } else if (gapPauseNanos > 0) {
+                LockSupport.unpark(caller);
             }
         }
 
@@ -195,6 +204,15 @@ public final class ChangeFeed {
 
         private @Nullable Runnable next() {
             synchronized (memory) {
+                if (gapPauseNanos > 0 && !closed) {
+                    long left = gapAgainAtNanos - System.nanoTime();
+                    if (left <= 0) {
+                        return this::gap;
+                    }
+                    if (!behind()) {
+                        return () -> call(() -> LockSupport.parkNanos(left));
+                    }
+                }
                 if (!behind()) {
                     running = false;
                     caller = null;
@@ -220,7 +238,13 @@ public final class ChangeFeed {
 
         private void gap() {
             if (takesGaps) {
-                call(() -> listener.gap(delivered));
+                // A reload fails while there is no quorum, as after a restart. The copy would then stay incomplete.
+                boolean reloaded = call(() -> listener.gap(delivered));
+                synchronized (memory) {
+                    long longer = Math.max(FIRST_GAP_PAUSE_NANOS, 2 * gapPauseNanos);
+                    gapPauseNanos = reloaded ? 0 : Math.min(longer, LONGEST_GAP_PAUSE_NANOS);
+                    gapAgainAtNanos = System.nanoTime() + gapPauseNanos;
+                }
                 return;
             }
             close();
@@ -231,9 +255,11 @@ public final class ChangeFeed {
                     listener.getClass().getName());
         }
 
-        private void call(Runnable method) {
+        /** Returns false if the method has thrown. */
+        private boolean call(Runnable method) {
             try {
                 method.run();
+                return true;
             } catch (Throwable e) {
                 if (Long.bitCount(++failures) == 1) {
                     LOG.warn(
@@ -242,9 +268,11 @@ public final class ChangeFeed {
                             failures,
                             Thrown.printable(e));
                 }
+                return false;
+            } finally {
+                // A flag that one call leaves would fail the next one.
+                Thread.interrupted();
             }
-            // A flag that one call leaves would fail the next one.
-            Thread.interrupted();
         }
 
         @Override
@@ -252,6 +280,7 @@ public final class ChangeFeed {
             synchronized (memory) {
                 closed = true;
                 subscriptions.remove(this);
+                wake();
             }
         }
     }

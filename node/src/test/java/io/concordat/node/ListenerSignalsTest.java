@@ -140,6 +140,30 @@ class ListenerSignalsTest {
     }
 
     @Test
+    void aReloadThatFailsIsRepeatedWhileLaterChangesFollow() {
+        ChangeFeed feed = new ChangeFeed(10_000);
+        feed.restarted(5);
+        feed.applied(batch(6, 1));
+        AutoCloseable unused = feed.listen(0, new Changes.Listener() {
+            @Override
+            public void applied(Changes changes) {
+                seen.add("applied " + changes.index());
+            }
+
+            @Override
+            public void gap(long index) {
+                if (index == 5) {
+                    throw new IllegalStateException("no quorum yet");
+                }
+                seen.add("reloaded " + index);
+            }
+        });
+        sees("applied 6", "reloaded 6");
+        feed.applied(batch(7, 1));
+        sees("applied 7");
+    }
+
+    @Test
     void aListenerThatCannotTakeAGapEndsThere() {
         ChangeFeed feed = new ChangeFeed(10_000);
         feed.restarted(5);

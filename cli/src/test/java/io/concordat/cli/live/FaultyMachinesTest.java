@@ -93,6 +93,11 @@ class FaultyMachinesTest {
         }
 
         @Override
+        public long nextDeadline() {
+            return last.equals("stay due") ? 0 : Long.MAX_VALUE;
+        }
+
+        @Override
         public boolean isFast(Bytes request) {
             return true;
         }
@@ -146,6 +151,21 @@ class FaultyMachinesTest {
         engine.setLevel(null);
         assertThat(failures).isEmpty();
         assertThat(waiting).hasValue(0);
+    }
+
+    @Test
+    void aDeadlineThatStaysDueIsLogged() throws Exception {
+        try (Node node =
+                Concordat.inMemory().host("timer", () -> new Careless(1, false)).start()) {
+            for (String command : List.of("stay due", "next")) {
+                node.group("timer")
+                        .within(PATIENCE)
+                        .submit(Bytes.utf8(command))
+                        .join()
+                        .orThrow();
+            }
+        }
+        assertThat(log.list).anyMatch(event -> event.getFormattedMessage().contains("has not advanced"));
     }
 
     private void init(String protocol, int members) throws IOException {

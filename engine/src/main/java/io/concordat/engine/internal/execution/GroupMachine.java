@@ -293,6 +293,9 @@ public final class GroupMachine {
             } else if (timer <= now) {
                 calls = timer > latest ? 1 : calls + 1;
                 latest = Math.max(latest, timer);
+                if (calls > MAX_AT_ONE_DEADLINE) {
+                    user.warnOfStuckDeadline(MAX_AT_ONE_DEADLINE);
+                }
                 if (calls > MAX_AT_ONE_DEADLINE || !user.expire()) {
                     facts = facts.expiringAfter(now + EXPIRE_AGAIN_NANOS);
                 }

@@ -218,6 +218,11 @@ final class UserMachine {
         return withoutCommand("expire", () -> "the timer", () -> machine.expire(moment));
     }
 
+    void warnOfStuckDeadline(int expiries) {
+        calls.warn("nextDeadline() has not advanced in " + expiries + " calls of expire(). Timers pause for a second."
+                + " Remove in expire() what is due, and return Long.MAX_VALUE when there is no timer.");
+    }
+
     void sessionEnded(Session session) {
         withoutCommand(
                 "sessionEnded",
