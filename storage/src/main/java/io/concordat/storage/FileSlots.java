@@ -6,6 +6,7 @@ import io.concordat.engine.disk.SlotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -73,7 +74,26 @@ final class FileSlots implements SlotFile {
      * is set to 0 first to distinguish the two.
      */
     private static long created(Path file) throws IOException {
-        Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+        try {
+            Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+        } catch (FileSystemException notOwner) {
+            // Only the owner may set times. A container with a new user id writes the file through its group.
+            return storesCreationTimes(DurableFiles.parentOf(file)) ? creationNanos(file) : 0;
+        }
+        return creationNanos(file);
+    }
+
+    private static boolean storesCreationTimes(Path directory) throws IOException {
+        Path probe = Files.createTempFile(directory, ".probe", "");
+        try {
+            Files.setLastModifiedTime(probe, FileTime.fromMillis(0));
+            return creationNanos(probe) != 0;
+        } finally {
+            Files.delete(probe);
+        }
+    }
+
+    private static long creationNanos(Path file) throws IOException {
         FileTime created = Files.readAttributes(file, BasicFileAttributes.class).creationTime();
         return created.to(TimeUnit.NANOSECONDS);
     }
