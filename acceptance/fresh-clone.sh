@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # A fresh clone with JDK 17 and Maven alone: `bin/concordat demo` and `mvn verify -Pfast` both succeed, no other step.
 . "$(dirname "$0")/lib.sh"
+# With it, the clone would not be built.
+unset CONCORDAT_CLASSPATH
 CLONE="$WORK/clone"
 git clone -q "$ROOT" "$CLONE" || exit 1
 

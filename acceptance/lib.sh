@@ -32,7 +32,7 @@ scaled() { awk -v f="$1" -v l="$2" -v s="$SCALE" 'BEGIN { n = int(f * s + 0.5); 
 expect() {
   local what=$1
   shift
-  if "$@"; then say "ok: $what"; else say "FAILED: $what"; FAILURES+=("$what"); fi
+  if "$@" >&2; then say "ok: $what"; else say "FAILED: $what"; FAILURES+=("$what"); fi
 }
 
 # step NAME COMMAND...: keeps its stdout in $STATE/NAME, or in $STATE/NAME.part if it fails
@@ -131,10 +131,12 @@ yardstick() {
 
 # finish STATISTICS-JSON: prints the row's line and ends
 finish() {
-  local pass=true
+  local pass=true figures=$1
+  # A step that failed, or a key that the program no longer prints, leaves a hole.
+  jq empty <<< "$figures" 2> /dev/null || { expect "all figures are there: $figures" false; figures=null; }
   [ ${#FAILURES[@]} -gt 0 ] && pass=false
   printf '{"row":"%s","pass":%s,"scale":%s,"quiet":%s,"figures":%s,"commit":"%s"}\n' \
-    "$ROW" "$pass" "$SCALE" "$QUIET" "$1" "$COMMIT"
+    "$ROW" "$pass" "$SCALE" "$QUIET" "$figures" "$COMMIT"
   [ "$pass" = true ] && exit 0
   exit 7
 }

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 SECONDS_EACH=$(scaled 15 3)
 
+await_quiet
 new_cluster c --nodes 3 || exit 1
 
 # measured NAME KEYS [OPTIONS]: the statistics of one run

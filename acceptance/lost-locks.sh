@@ -41,13 +41,14 @@ paused_holder() {
   # The whole machine of the holder sleeps: the program and its child.
   kill -STOP "$RUN" || return 1
   local child; child=$(cat "$WORK/ready")
-  kill -STOP -- "-$child" || return 1
+  kill -STOP "$child" || return 1
   began=$(millis)
-  lock run "guarded-$1" --wait 60s -- bash -c "$WORK/write $r \$CONCORDAT_FENCE next" || return 1
+  lock run "guarded-$1" --wait 60s -- bash -c "$WORK/write $r \$CONCORDAT_FENCE next" \
+    || { kill -CONT "$child" "$RUN"; return 1; }
   local took=$(( $(millis) - began ))
   touch "$r.go"
-  kill -CONT -- "-$child"
-  sleep 0.5
+  kill -CONT "$child"
+  until_file "$r.refused"
   kill -CONT "$RUN"
   wait "$RUN"; status=$?
   say "next holder after $took ms; old one: exit $status, $(cat "$r.refused" 2> /dev/null)"
@@ -87,7 +88,7 @@ node_killed() {
   run "killed-$1" --ttl ${TTL}s --grace 1s -- bash -c "echo \$\$ > $WORK/ready; sleep 8; exit 9"
   until_file "$WORK/ready" || return 1
   local status
-  kill -KILL "$(pid_of "$(leader_of "$DIR")")"
+  kill -KILL "$(pid_of "$(leader_of "$DIR")")" || return 1
   wait "$RUN"; status=$?
   "$CONCORDAT" cluster up "$DIR" > /dev/null
   say "leader killed: exit $status"

@@ -68,5 +68,5 @@ expect "explicit BUSY: $(json busy < "$STATE/over") operations, $(json busyAnswe
 expect "$OVER of $PEAK ops/s under overload, at least 80 %" at_least "$OVER" "$(awk -v p="$PEAK" 'BEGIN { print 0.8 * p }')"
 expect "$AFTER ops/s from 5 s after it, at least 90 %" at_least "$AFTER" "$(awk -v p="$PEAK" 'BEGIN { print 0.9 * p }')"
 expect "no operation failed or is unknown" sh -c '! cat "$@" | grep -qE "\"(failed|unknown)\":[1-9]"' _ "$STATE/over" "$STATE/after"
-expect "the nodes hold nothing for clients at rest" sh -c '! grep -qE "\"pendingBytes\":[1-9]" "$1"' _ "$STATE/status"
+expect "the nodes hold nothing for clients at rest" test "$(jq -sc 'map(.pendingBytes)' "$STATE/status")" = '[0,0,0]'
 finish "{\"peak\":$PEAK,\"over\":$(cat "$STATE/over"),\"after\":$(cat "$STATE/after"),\"memory\":[${MEMORY#,}],\"yardstick\":$(yardstick)}"

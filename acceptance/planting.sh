@@ -40,7 +40,7 @@ build_scratch() {
 }
 
 # What no bug is planted in: the libraries of all modules.
-libraries() { cat "$SCRATCH"/*/target/tests-classpath | tr ':\n' '\n\n' | grep '\.jar$' | grep -v "^$SCRATCH/" | sort -u | paste -sd:; }
+libraries() { paste -d: "$SCRATCH"/*/target/tests-classpath | tr : '\n' | grep '\.jar$' | grep -v "^$SCRATCH/" | sort -u | paste -sd:; }
 launcher() { printf '%s\n' "$SCRATCH"/target/junit-platform-launcher-*.jar; }
 
 base_classes() {
@@ -122,7 +122,7 @@ judge() {
       0) ;;
       7) echo "tests $out"; return 0 ;;
       124) echo "tests that hang"; return 0 ;;
-      *) echo "tests of $module do not run"; return 0 ;;
+      *) echo "the tests of $module do not run"; return 0 ;;
     esac
   done
   simulate "$bug"

@@ -3,6 +3,8 @@
 # what ran when and how long every message was. For changes that only move, rename or merge code.
 #   BEFORE=COMMIT [AFTER=COMMIT] [TIME=3s] acceptance/same-traces.sh [SCALE]     (AFTER: what is checked out)
 . "$(dirname "$0")/lib.sh"
+# With it, both commits would run the same classes.
+unset CONCORDAT_CLASSPATH
 BEFORE=$(git -C "$ROOT" rev-parse --short "${BEFORE:-HEAD~1}") || exit 2
 AFTER=$(git -C "$ROOT" rev-parse --short "${AFTER:-HEAD}") || exit 2
 SEEDS=$(scaled 1000 20)

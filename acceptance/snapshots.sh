@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Snapshots on real processes: a follower that was away for 1,000,000 commands comes back while a bench runs without a
-# gap of more than a second; a restart with a log of 1 GB serves within 5 s; the disk holds no more under long load.
+# gap of more than a second; a restart with a log of 1 GB serves within 5 s.
 . "$(dirname "$0")/lib.sh"
 AWAY=$(scaled 1000000 20000)
 LOG_MIB=$(scaled 1024 32)
@@ -35,7 +35,7 @@ returns() {
   wait $bench || return 1
   [ -n "$ended" ] || { say "node $away did not catch up in 120 s"; return 1; }
   echo "{\"executedMeanwhile\":$done,\"caughtUpMillis\":$(( ended - began )),\"installed\":$(grep -c 'fetching the snapshot' "$dir/node-$away/node.log"),\"longestGapMillis\":$(json longestGapMillis < "$WORK/meanwhile"),\"diskMiB\":$(du -sm "$dir/node-$leader/data" | cut -f1)}"
-  equal_hashes "$dir" 3 > /dev/null
+  equal_hashes "$dir" 3 && "$CONCORDAT" cluster down "$dir" > /dev/null
 }
 
 # A log of 1 GB: no snapshot is due before, so that all of it is walked and what follows the last one is executed. It is
@@ -60,6 +60,7 @@ restarts() {
 
 await_quiet
 expect "a follower away for $AWAY commands returns" step away returns
+expect "it has fetched a snapshot" test "$(json installed < "$STATE/away")" -gt 0
 GAP=$(json longestGapMillis < "$STATE/away")
 expect "longest gap meanwhile (${GAP:-unknown} ms) <= 1000 ms" test "${GAP:-9999}" -le 1000
 expect "a restart with a log of $LOG_MIB MiB" step restart restarts

@@ -22,7 +22,7 @@ serves() { "$CONCORDAT" counter add alive --cluster "$DIR" -o json > /dev/null; 
 
 expect "unknown flag" refused 2 'nown option|--no-such' "$CONCORDAT" status --no-such
 expect "unknown command" refused 2 'lock-smith|nmatched|nknown' "$CONCORDAT" lock-smith
-expect "not a number" refused 2 'x' "$CONCORDAT" counter add hits x --cluster "$DIR"
+expect "not a number" refused 2 'eleven' "$CONCORDAT" counter add hits eleven --cluster "$DIR"
 expect "no cluster" refused 2 'cluster' env -C / -u CONCORDAT_CLUSTER "$CONCORDAT" status
 expect "non-empty directory" refused 2 'empty' "$CONCORDAT" init "$DIR" --protocol raft
 expect "unknown config key names the nearest" refused 2 'election-timeout' \
@@ -44,17 +44,18 @@ cp -r "$DIR" "$WORK/foreign" && cp "$OTHER/client.toml" "$WORK/foreign/client.to
 expect "a key that is not enrolled" refused 8 'key|identity|IDENTITY|CLUSTER' "$CONCORDAT" counter get hits --cluster "$WORK/foreign"
 expect "cluster serves" serves
 
-ports() { grep -hoE '[a-z]+-?port *= *[0-9]+|:[0-9]{4,5}' "$DIR/cluster.toml" | grep -oE '[0-9]{4,5}' | sort -u; }
+PORTS=$(sed -nE 's/^(peer|client)-port *= *//p' "$DIR/cluster.toml")
+expect "the cluster has six ports" test "$(wc -w <<< "$PORTS")" = 6
 poke() { # PORT BYTES: sends, waits until the node hangs up or 7 s have passed
-  exec 3<> "/dev/tcp/127.0.0.1/$1" 2> /dev/null || return 0
-  printf "$2" >&3 2> /dev/null
+  exec 3<> "/dev/tcp/127.0.0.1/$1" || return 1
+  (printf "$2") >&3 2> /dev/null
   timeout 7 cat <&3 > /dev/null 2>&1
   exec 3>&-
 }
-for port in $(ports); do
+for port in $PORTS; do
   CASES=$((CASES + 3))
-  poke "$port" 'GET / HTTP/1.0\r\n\r\n'
-  poke "$port" '\xc0\xda\x01\x01\x00\x00\x00\x00\xff\xff\xff\xff\xff\xff\xff\xff\x00\x00\x00\x00'
+  expect "HTTP is sent to port $port" poke "$port" 'GET / HTTP/1.0\r\n\r\n'
+  expect "a length of 4 GiB is sent to port $port" poke "$port" '\xc0\xda\x01\x01\x00\x00\x00\x00\xff\xff\xff\xff\xff\xff\xff\xff\x00\x00\x00\x00'
   (head -c 200000 /dev/urandom > "/dev/tcp/127.0.0.1/$port") 2> /dev/null
 done
 expect "cluster serves after garbage and 4 GiB lengths on every port" serves
