@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Test;
 /** A reader finds what the sources and documents refer to. */
 class CitationsTest {
     private static final Pattern DOCUMENT = Pattern.compile("(?<![\\w/.-])[\\w/.-]+\\.md\\b|(design|anchors) §");
+    private static final Pattern SECTION = Pattern.compile("]\\(([\\w/.-]*)#([^)]+)\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     @Test
     void F44_everyCitedDocumentExists() {
@@ -33,6 +36,29 @@ class CitationsTest {
             }
         }
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void everyLinkedHeadingExists() {
+        List<String> missing = new ArrayList<>();
+        for (Path page : SourceTree.files(SourceTree.root(), ".md")) {
+            Matcher link = SECTION.matcher(SourceTree.read(page));
+            while (link.find()) {
+                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+                if (!anchors(target).contains(link.group(2))) {
+                    missing.add(page + " links to " + link.group(1) + "#" + link.group(2));
+                }
+            }
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    private static List<String> anchors(Path page) {
+        return HEADING.matcher(SourceTree.read(page))
+                .results()
+                .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+                .map(words -> words.replaceAll("[^\\w -]", "").replace(' ', '-'))
+                .toList();
     }
 
     @Test
