@@ -22,7 +22,9 @@ final class IndependentKeys {
 
     static boolean detect(Recording recording, String model) {
         if (calls(recording).anyMatch(o -> o.key() != null)) {
-            return false;
+            // Some clients repeat the key of the pair in :key.
+            return calls(recording).allMatch(o -> o.key() == null || o.key().equals(key(o)))
+                    && calls(recording).anyMatch(IndependentKeys::isKeyedQuery);
         }
         return calls(recording).anyMatch(IndependentKeys::isKeyedQuery)
                 || calls(recording).allMatch(o -> fits(o, model));
@@ -74,7 +76,7 @@ final class IndependentKeys {
             }
             result = o.element(result, 1);
         }
-        Object object = o.key() == null ? key : List.of(o.key(), key);
+        Object object = o.key() == null || o.key().equals(key) ? key : List.of(o.key(), key);
         return new Operation(
                 o.id(), o.process(), o.f(), object, o.element(o.argument(), 1), result, o.completed(), o.interval());
     }

@@ -11,6 +11,7 @@ import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.Models;
+import io.concordat.jepsen.model.RegisterModels.Register;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ public final class Interpretation {
     private final boolean independent;
     private final boolean nilIsAbsent;
     private final boolean beginsEmpty;
+    private final boolean valuesInResults;
     private final History history;
     private final Model<?> model;
 
@@ -101,8 +103,14 @@ public final class Interpretation {
                 ? written.operations().stream().map(IndependentKeys::split).toList()
                 : written.operations();
         Results results = new Results(choices.recording, operations, choices.model, nilIsAbsent);
+        boolean register = model instanceof Register;
+        valuesInResults = register && WrittenValues.areInResults(operations, model.initial());
         history = new History(
-                operations.stream().map(results::translate).toList(),
+                operations.stream()
+                        .map(o ->
+                                valuesInResults || (register && o.argument() == null) ? WrittenValues.fromResult(o) : o)
+                        .map(results::translate)
+                        .toList(),
                 written.invocations(),
                 written.failed(),
                 written.notation());
@@ -200,6 +208,9 @@ public final class Interpretation {
                     choices.copy().independent(false));
         }
         List<String> notes = new ArrayList<>();
+        if (valuesInResults) {
+            notes.add("written values were taken from the results, as in Knossos: no read returns one from a call");
+        }
         alternatives.forEach((text, other) -> {
             Validity changed = judgeAlternative(other, budget);
             if (changed == Validity.UNKNOWN) {

@@ -17,6 +17,7 @@ final class LogEvents {
             "(?<!\\S)(?<process>\\S++)(?<gap>\\s++):(?<type>invoke|ok|fail|info)(?:\\s++|$)(?<f>\\S*+)");
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d++");
+    private static final Pattern COLOR = Pattern.compile("\\e\\[[0-9;]*+[mK]");
 
     private LogEvents() {}
 
@@ -32,12 +33,15 @@ final class LogEvents {
         Lines lines = new Lines(text);
         boolean started = false;
         boolean complete = false;
-        for (String line = lines.next(); line != null; line = lines.next()) {
+        boolean byJepsen = false;
+        for (String raw = lines.next(); raw != null; raw = lines.next()) {
+            String line = withoutColors(raw);
             Matcher event = EVENT.matcher(line);
-            if (!event.find() || !isOfClient(line, event)) {
+            if (!event.find() || !isOfClient(line, event) || (byJepsen && isOtherMessage(line, event))) {
                 complete |= started && line.contains("jepsen.core") && line.contains("Run complete");
             } else if (!complete) {
                 started = true;
+                byJepsen = byJepsen || (hasJepsensLogger(line, event) && hasTab(event));
                 HistoryEvent.Type type = EventCollector.type(event.group("type"), lines.number());
                 long process = lines.process(event.group("process"));
                 String f = events.shared(function(event.group("f"), lines));
@@ -50,6 +54,30 @@ final class LogEvents {
         }
     }
 
+    /** Escape sequences between quotes belong to a value. */
+    private static String withoutColors(String line) {
+        if (line.indexOf(0x1b) < 0) {
+            return line;
+        }
+        int first = line.indexOf('"');
+        int last = line.lastIndexOf('"');
+        return COLOR.matcher(line).replaceAll(color -> first < color.start() && color.start() < last ? "$0" : "");
+    }
+
+    /** A test's own messages may look like events: {@code (info process type f value)} prints them with blanks. */
+    private static boolean isOtherMessage(String line, Matcher event) {
+        return event.start() > 0 && !hasTab(event) && !hasJepsensLogger(line, event);
+    }
+
+    private static boolean hasJepsensLogger(String line, Matcher event) {
+        return line.lastIndexOf("jepsen.util", event.start()) >= 0
+                || line.lastIndexOf("jepsen.print", event.start()) >= 0;
+    }
+
+    private static boolean hasTab(Matcher event) {
+        return event.group("gap").contains("\t");
+    }
+
     /** A damaged event counts, too, so that it is refused. A printed map or a sentence that contains :ok does not. */
     private static boolean isOfClient(String line, Matcher event) {
         String process = event.group("process");
@@ -57,7 +85,7 @@ final class LogEvents {
         if (process.endsWith("nemesis") || (!number && event.group("type").equals("info"))) {
             return false;
         }
-        if (event.group("gap").contains("\t")) {
+        if (hasTab(event)) {
             return true;
         }
         String prefix = line.substring(0, event.start()).strip();

@@ -48,6 +48,8 @@ class InterpretationTest {
             register       | false | INVALID | write; nil; nil / read; nil; 0
             multi-register | false | VALID   | txn; [[:w :x 1] [:r :y nil]]; [[:w :x 1] [:r :y 0]]
             multi-register | true  | INVALID | read; [7 [[:r :y nil]]]; [7 [[:r :y 0]]]
+            cas-register   | true  | VALID   | cas; [1 [nil 2]] :key 1; [1 [nil 2]] / read; [1 nil] :key 1; [1 2]
+            cas-register   | false | VALID   | cas; [0 1] :key 0; [0 1]
             kv             | false | VALID   | put; 1; 1 / get; nil; 1
             kv             | false | INVALID | put; 1; 1 / get; nil; 2
             mutex          | true  | VALID   | acquire; [0 nil]; [0 nil] / acquire; [1 nil]; [1 nil]
@@ -72,10 +74,29 @@ class InterpretationTest {
             multi-register | txn; [[:r :z nil]]; [[:r :z 0]]               | --initial nil the history is invalid
             register       | write; [1 2]; [1 2] / read; [1 nil]; [1 nil]  | --nil absent the history is invalid
             owner-mutex    | acquire; [0 1]; [0 1] / acquire; [1 1]; [1 1] | --independent no the history is invalid
+            register       | write; 1; {1 7} / read; nil; {1 7}            | taken from the results
             register       | read; nil; fail                               | no operation succeeded
             """)
     void aNoteNamesWhatTheVerdictDependsOn(String model, String operations, String note) throws IOException {
         assertThat(notes(history(model, operations))).singleElement().asString().contains(note);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            VALID   | write; 1; {1 7} / cas; [{1 7} 2]; [{1 7} {2 8}] / read; nil; {2 8}
+            INVALID | write; 1; {1 7} / write; 1; {1 8} / read; nil; {1 7}
+            VALID   | cas; nil; [0 2] / read; nil; 2
+            VALID   | write; 1; :done / read; nil; 1
+            INVALID | write; 1; 0 / read; nil; 0
+            INVALID | write; 1; 0 / write; 2; 1 / read; nil; 1
+            """)
+    void theResultOfAnUpdateIsItsValueUnlessItIsAnAcknowledgementOrThePreviousValue(Validity verdict, String operations)
+            throws IOException {
+        assertThat(history("cas-register", operations).build().judge(budget()).validity())
+                .isEqualTo(verdict);
     }
 
     @Test

@@ -137,6 +137,20 @@ class HistoryFileTest {
     }
 
     @Test
+    void colorsOfATerminalAreIgnoredOutsideStrings() throws IOException {
+        String red = "\033[1;31m";
+        assertThat(read("INFO " + red + "0\t:invoke\t:write\t1\033[m\n")).containsExactly("0: write 1 -> ?");
+        assertThat(read("0\t:invoke\t:write\t\"" + red + "\"")).isEqualTo(read(CALL + "\"" + red + "\"}"));
+    }
+
+    @Test
+    void messagesOfOtherLoggersAreNotEvents() throws IOException {
+        assertThat(read("INFO jepsen.util: " + LINE + "INFO my.client: 0 :fail :write 1\n"
+                        + "INFO my.client: retry :ok :write\nINFO jepsen.util: 0\t:ok\t:write\t1\n"))
+                .containsExactly("0: write 1");
+    }
+
+    @Test
     void aBinaryFileIsNamedAsSuch() {
         assertThatThrownBy(() -> read("JEPSEN\0\0\0\1")).hasMessageContaining("binary");
     }
