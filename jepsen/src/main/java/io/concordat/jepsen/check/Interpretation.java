@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +34,7 @@ public final class Interpretation {
     private final boolean nilIsAbsent;
     private final boolean beginsEmpty;
     private final boolean valuesInResults;
+    private final boolean readsNil;
     private final History history;
     private final Model<?> model;
 
@@ -105,6 +105,7 @@ public final class Interpretation {
         Results results = new Results(choices.recording, operations, choices.model, nilIsAbsent);
         boolean register = model instanceof Register;
         valuesInResults = register && WrittenValues.areInResults(operations, model.initial());
+        readsNil = operations.stream().anyMatch(results::readsNil);
         history = new History(
                 operations.stream()
                         .map(o ->
@@ -179,12 +180,15 @@ public final class Interpretation {
     }
 
     /**
-     * What a reader of the verdict should know: that no operation succeeded, or that another default changes it. The
-     * history is checked again under each default that can matter, within the budget.
+     * What a reader of the verdict should know: that the history shows nothing, that it is out of order, or that
+     * another default changes the verdict. It is checked again under each default that can matter, within the budget.
      */
     public List<String> notes(Validity verdict, SearchBudget budget) {
         if (history.operations().stream().noneMatch(Operation::completed)) {
             return List.of("no operation succeeded, so the verdict says nothing about the system");
+        }
+        if (verdict == Validity.VALID && lacksValues()) {
+            return List.of("no successful operation has a :value, so the verdict says nothing about the system");
         }
         if (verdict == Validity.UNKNOWN) {
             return List.of();
@@ -199,8 +203,13 @@ public final class Interpretation {
         }
         if (otherNilCanChange(verdict)) {
             String option = nilIsAbsent ? "--nil any" : "--nil absent";
-            alternatives.put(
-                    "what a read of nil means: with " + option, choices.copy().nilIsAbsent(!nilIsAbsent));
+            Builder other = choices.copy().nilIsAbsent(!nilIsAbsent);
+            if (choices.model.equals("multi-register") && choices.initial == null && !beginsEmpty) {
+                // From 0, even a read before the first write would be refuted.
+                option += " --initial nil";
+                other.initial("nil");
+            }
+            alternatives.put("what a read of nil means: with " + option, other);
         }
         if (pairsMayBeOwners()) {
             alternatives.put(
@@ -210,6 +219,10 @@ public final class Interpretation {
         List<String> notes = new ArrayList<>();
         if (valuesInResults) {
             notes.add("written values were taken from the results, as in Knossos: no read returns one from a call");
+        }
+        if (TimeOrder.contradicts(history)) {
+            notes.add("the verdict follows the order of the file, which contradicts :time;"
+                    + " if the times are from one clock, sort the events by them");
         }
         alternatives.forEach((text, other) -> {
             Validity changed = judgeAlternative(other, budget);
@@ -233,12 +246,14 @@ public final class Interpretation {
     }
 
     private boolean otherNilCanChange(Validity verdict) {
-        Object nil = nilIsAbsent ? HistoryBuilder.ABSENT : null;
-        return choices.nilIsAbsent == null
-                && model.initial().equals(HistoryBuilder.ABSENT)
-                && nilIsAbsent == (verdict == Validity.INVALID)
+        return choices.nilIsAbsent == null && nilIsAbsent == (verdict == Validity.INVALID) && readsNil;
+    }
+
+    private boolean lacksValues() {
+        return (REGISTERS.contains(choices.model) || choices.model.equals("kv"))
                 && history.operations().stream()
-                        .anyMatch(o -> o.completed() && o.f().equals("read") && Objects.equals(o.result(), nil));
+                        .allMatch(o -> o.argument() == null
+                                && (o.result() == null || HistoryBuilder.ABSENT.equals(o.result())));
     }
 
     private boolean pairsMayBeOwners() {

@@ -54,6 +54,8 @@ class InterpretationTest {
             kv             | false | INVALID | put; 1; 1 / get; nil; 2
             mutex          | true  | VALID   | acquire; [0 nil]; [0 nil] / acquire; [1 nil]; [1 nil]
             fenced-mutex   | false | INVALID | acquire; [0 1]; [[0 1] 1] / acquire; [1 1]; [[1 1] 2]
+            set            | false | VALID   | add; 1; 1 / contains; [1 nil]; [1 true] / contains; nil; [1 true]
+            set            | false | INVALID | add; 1; 1 / contains; [1 nil]; [1 false]
             set            | true  | VALID   | add; [0 5]; [0 5] / read; [0 nil]; [5]
             """)
     void pairsAreKeysUnlessTheyAreValues(String model, boolean keyed, Validity verdict, String operations)
@@ -73,6 +75,13 @@ class InterpretationTest {
             register       | read; [1 nil]; [1 0]                          | --initial 0 the history is valid
             multi-register | txn; [[:r :z nil]]; [[:r :z 0]]               | --initial nil the history is invalid
             register       | write; [1 2]; [1 2] / read; [1 nil]; [1 nil]  | --nil absent the history is invalid
+            register       | write; 2; 2 / read; nil; nil                  | --nil absent the history is invalid
+            kv             | put; [1 2]; [1 2] / get; [1 nil]; [1 nil]     | --nil absent the history is invalid
+            set            | add; 2; 2 / read; nil; nil                    | --nil absent the history is invalid
+            counter        | add; 2; 2 / read; nil; nil                    | --nil absent the history is invalid
+            fifo-queue     | enqueue; 2; 2 / dequeue; nil; nil             | --nil absent the history is invalid
+            multi-register | txn; [[:w 0 1]]; nil / txn; nil; [[:r 0 nil]] | --nil absent --initial nil the history
+            register       | write; nil; nil / read; nil; nil              | no successful operation has a :value
             owner-mutex    | acquire; [0 1]; [0 1] / acquire; [1 1]; [1 1] | --independent no the history is invalid
             register       | write; 1; {1 7} / read; nil; {1 7}            | taken from the results
             register       | read; nil; fail                               | no operation succeeded
@@ -103,6 +112,37 @@ class InterpretationTest {
     void thereIsNoNoteWhenNoDefaultMatters() throws IOException {
         assertThat(notes(history("register", "write; 0; 0 / read; nil; 0"))).isEmpty();
         assertThat(notes(history("register", "read; nil; 0").initial("0"))).isEmpty();
+        assertThat(notes(history("register", "read; nil; nil / write; 1; nil"))).isEmpty();
+        assertThat(notes(history("multi-register", "txn; [[:r 0 nil]]; [[:r 0 nil]]")))
+                .isEmpty();
+    }
+
+    /** Events are written as "PROCESS TYPE TIME". */
+    @ParameterizedTest
+    @CsvSource({
+        "1, 0 invoke 5 / 0 ok 6 / 1 invoke 1 / 1 ok 2",
+        "1, 0 invoke 1 / 0 ok 3 / 1 invoke 2 / 1 ok 4",
+        "0, 0 invoke 2 / 1 invoke 1 / 0 ok 5 / 1 ok 7 / 0 invoke 6 / 0 ok 8",
+        "0, 0 invoke 1 / 0 ok 1 / 1 invoke 1 / 1 info 2"
+    })
+    void aNoteSaysWhenTheFileIsNotInTheOrderOfTime(int count, String events) throws IOException {
+        String text = events.replace("/", "")
+                .replaceAll("(\\d) (\\w+) (\\d)", "{:process $1 :type :$2 :time $3 :f :write :value 1}");
+        assertThat(notes(Interpretation.builder(HistoryFile.load(new StringReader(text)), "register")))
+                .hasSize(count)
+                .allMatch(note -> note.contains("contradicts :time"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "{:history []}, expected an event with :process",
+        "Running {:process 0 :type :invoke :f :read}, no other text before the events",
+        "{:process 0 :type :invoke :f :add :value 0.5} {:process 0 :type :ok :f :add}, expected an integer"
+    })
+    void aRefusalNamesTheCause(String text, String cause) {
+        assertThatThrownBy(() -> Interpretation.builder(HistoryFile.load(new StringReader(text)), "counter")
+                        .build())
+                .hasMessageContaining(cause);
     }
 
     @Test
