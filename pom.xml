@@ -450,6 +450,17 @@
         </plugins>
       </build>
     </profile>
+    <!-- A quick answer: no Error Prone, no archive, and no tests with seeds, whole clusters or large files. -->
+    <profile>
+      <id>fast</id>
+      <properties>
+        <main.source.checks>-proc:none</main.source.checks>
+        <test.source.checks>-proc:none</test.source.checks>
+        <test.excluded.groups>nightly | seeds | process | tool | root</test.excluded.groups>
+        <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</surefire.excludesFile>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+      </properties>
+    </profile>
     <!-- .ci/run fails on new warnings. InlineMeSuggester would put Error Prone's annotations into the API. -->
     <profile>
       <id>lint</id>
