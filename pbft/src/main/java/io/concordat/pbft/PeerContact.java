@@ -31,7 +31,10 @@ final class PeerContact {
     /** A correct primary proposes only a few slots beyond those that are decided. */
     void received(int sender, Vote vote) {
         Report before = reports.get(sender);
-        long executed = Math.max(before == null ? 0 : before.executed(), vote.index() - core.config.open());
+        if (before == null) {
+            return; // a repeated vote can be far below the sender's progress; only a beat shows that
+        }
+        long executed = Math.max(before.executed(), vote.index() - core.config.open());
         reports.put(sender, new Report(core.now(), vote.term(), executed, true));
     }
 
