@@ -60,6 +60,10 @@ public final class Volume {
             for (Path entry : list(directory)) {
                 if (!holdsNoFile(entry)) {
                     DurableFiles.deleteTree(entry);
+                } else if (!Files.isSymbolicLink(entry)) {
+                    clear(entry);
+                    // Fails for a mount point, which may stay.
+                    boolean unused = entry.toFile().delete();
                 }
             }
         }

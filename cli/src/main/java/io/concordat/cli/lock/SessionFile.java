@@ -12,7 +12,6 @@ import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,9 +49,8 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
         }
         try {
             List<String> lines = Files.readAllLines(file);
-            if (Files.isWritable(file)) {
-                Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
-            }
+            // Only the owner may set the time; other users can still use the session.
+            boolean unused = file.toFile().setLastModified(System.currentTimeMillis());
             return new SessionFile(
                     file,
                     Bytes.fromHex(value(lines, "nonce")),
