@@ -12,13 +12,13 @@ public record ClientFile(Ed25519Key key, boolean admin) {
 
     /** Throws {@link ConfigRefused}, also when others may read the file. */
     public static ClientFile read(Path file) {
-        String text = TomlFile.content(file);
+        ClientFile identity = parse(TomlFile.content(file), file.toString());
         try {
             SecretFile.check(file);
         } catch (IOException e) {
             throw ConfigRefused.usage(FileErrors.describe(e), "a file of mode 0600 or 0440");
         }
-        return parse(text, file.toString());
+        return identity;
     }
 
     /** Reads the content of such a file. Throws {@link ConfigRefused}, which names {@code origin} and never the key. */

@@ -14,6 +14,7 @@ import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.LocalLimiter;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,9 +66,21 @@ public final class ConcordatClient implements AutoCloseable {
      */
     public static ConcordatClient connect(Path clientFile, Path clusterFile, Duration timeout) {
         try {
-            return new ConcordatClient(ClusterFile.read(clusterFile), ClientFile.read(clientFile), timeout);
+            ClientFile identity = readIdentity(clientFile, clusterFile);
+            return new ConcordatClient(ClusterFile.read(clusterFile), identity, timeout);
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
+        }
+    }
+
+    /** The path of the cluster file is often derived from that of the identity, so one mistake spoils both. */
+    private static ClientFile readIdentity(Path clientFile, Path clusterFile) {
+        try {
+            return ClientFile.read(clientFile);
+        } catch (ConfigRefused e) {
+            throw Files.notExists(clusterFile)
+                    ? new ConfigRefused(e.code(), e.getMessage() + "; there is no file " + clusterFile, e.expected())
+                    : e;
         }
     }
 

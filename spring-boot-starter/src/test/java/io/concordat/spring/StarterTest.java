@@ -125,6 +125,15 @@ class StarterTest {
         refused("client.timeot", "concordat.member.mode=in-memory", "concordat.member.settings.client.timeot=1s");
     }
 
+    @Test
+    void aWrongClientFileIsBlamedItself() throws Exception {
+        init(1);
+        Path missing = directory.resolve("typo/client.toml");
+        refused("there is no file " + missing, "concordat.client.file=" + missing);
+        refused("cannot read " + directory, "concordat.client.file=" + directory);
+        refused("cluster.toml: key is missing", "concordat.client.file=" + directory.resolve("cluster.toml"));
+    }
+
     private static void refused(String cause, String... properties) {
         WITH_MACHINE
                 .withPropertyValues(properties)
