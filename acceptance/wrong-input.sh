@@ -33,7 +33,6 @@ expect "CAS mismatch" refused 5 'CAS_MISMATCH' "$CONCORDAT" counter cas hits 77 
 expect "second process on one directory names the pid" refused 1 "$(cat "$DIR/node-1/pid")" "$CONCORDAT" node "$DIR/node-1"
 expect "cluster serves" serves
 
-mkdir "$WORK/foreign" && cp -r "$OTHER/node-1" "$WORK/foreign/node-1" && rm -rf "$WORK/foreign/node-1/data"
 "$CONCORDAT" cluster down "$DIR" > /dev/null
 mv "$DIR/node-2/data" "$WORK/data-2" && cp -r "$OTHER/node-2/data" "$DIR/node-2/data"
 expect "foreign data directory" refused 8 'cluster' "$CONCORDAT" node "$DIR/node-2"
