@@ -242,6 +242,12 @@ final class SimulatedClient {
             }
         }
         if (session != null && random.chance(0.01)) {
+            closeSession();
+        }
+    }
+
+    void closeSession() {
+        if (session != null) {
             session.close(Duration.ofSeconds(2));
             session = null;
         }

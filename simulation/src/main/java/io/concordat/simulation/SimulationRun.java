@@ -130,6 +130,8 @@ final class SimulationRun {
 
         /** Without requests the nodes hold nothing for clients, and their states are equal. */
         void settle() {
+            // Over slow links the keep-alives of short sessions overlap, so that one of them is always pending.
+            time.after(BOUND / 3, null, Activity.CONTROL, () -> clients.forEach(SimulatedClient::closeSession));
             long[] pending = new long[nodes.size()];
             Arrays.fill(pending, -1);
             // A Byzantine primary may ignore one backup for ever: that one cannot replace it alone.

@@ -23,7 +23,8 @@ class ByzantineSeedsTest {
         SimulationReport report = with(1, List.of(ByzantineHosts.behaviour(kind)))
                 .faults("none")
                 .time(Duration.ofSeconds(4))
-                .seeds(1, 2)
+                // A false transfer needs a replica that asks for slots, which not every seed has.
+                .seeds(1, kind == ByzantineKind.FALSE_TRANSFER ? 6 : 2)
                 .run();
         report.orThrow();
         Counts counts = report.byzantine().byBehaviour().get(kind.word());

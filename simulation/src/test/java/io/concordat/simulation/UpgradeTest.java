@@ -21,7 +21,7 @@ class UpgradeTest {
         Simulation simulation = Simulation.of(factory)
                 .nodes(protocol.equals("raft") ? 3 : 4)
                 .faults("upgrade,client-crash,powercut")
-                .seeds(1, 4);
+                .seeds(1, protocol.equals("raft") ? 4 : 8);
         assertThat(upgrades(simulation)).contains("done");
     }
 
