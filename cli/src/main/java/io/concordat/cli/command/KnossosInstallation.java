@@ -6,6 +6,7 @@ import io.concordat.jepsen.history.internal.Printable;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,9 @@ final class KnossosInstallation {
     }
 
     boolean exists() {
-        return Files.isDirectory(directory);
+        // Cleaners of caches delete files and leave their directory.
+        String[] files = directory.toFile().list();
+        return files != null && files.length > 0;
     }
 
     /** @param repositories URLs or directories; empty for those that tools.deps knows */
@@ -94,6 +97,7 @@ final class KnossosInstallation {
                 "-XX:TieredStopAtLevel=1",
                 "-Dfile.encoding=UTF-8",
                 "-Duser.home=" + home,
+                "-Dmaven.repo.local.tail=" + home.resolve(".m2").resolve("repository"),
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-Daether.connector.requestTimeout=30000",
                 "-Daether.connector.http.useSystemProperties=true",
@@ -109,8 +113,14 @@ final class KnossosInstallation {
                             ? repository
                             : Path.of(repository).toUri().toString());
         }
+        // Not as arguments, where every user could see the password of a trust store.
+        Path properties = work.resolve("properties");
+        try (OutputStream out = Files.newOutputStream(properties)) {
+            DownloadProperties.of(System.getProperties(), System.getenv()).store(out, null);
+        }
         Path log = work.resolve("log");
         Process resolver = new ProcessBuilder(command)
+                .redirectInput(properties.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

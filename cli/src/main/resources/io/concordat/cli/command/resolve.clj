@@ -1,4 +1,7 @@
 ;; Run by KnossosInstallation.java. Arguments: GROUP:ARTIFACT:VERSION, the directory for the jars, repositories if any.
+;; Stdin has further system properties.
+(.load (System/getProperties) System/in)
+
 (require '[clojure.java.io :as io]
          '[clojure.stacktrace :refer [root-cause]]
          '[clojure.string :as string]
@@ -11,16 +14,17 @@
         repositories (if urls
                        (into {} (map-indexed (fn [i url] [(str "knossos-" (inc i)) {:url url}]) urls))
                        (:mvn/repos (deps-edn/root-deps)))
-        ;; Maven would otherwise answer from its record of a failed attempt for a day.
-        repositories (update-vals repositories #(assoc % :releases {:update :always}))
+        ;; Maven keeps failures and damaged downloads, so each attempt has its own. The user's is only read.
+        local-repository (str directory "-repository")
         libraries (deps/resolve-deps {:deps {(symbol group artifact) {:mvn/version version}}
-                                      :mvn/repos repositories}
+                                      :mvn/repos repositories
+                                      :mvn/local-repo local-repository}
                                      nil)]
     (doseq [[library {:keys [paths]}] libraries
             jar (map io/file paths)]
       ;; A damaged download must not be kept.
       (try (.close (java.util.zip.ZipFile. jar))
-           (catch java.io.IOException _ (throw (ex-info (str jar " is damaged; delete it") {}))))
+           (catch java.io.IOException _ (throw (ex-info (str jar " is damaged; if it is still there, delete it") {}))))
       (io/copy jar (io/file directory (str (namespace library) "-" (.getName jar))))))
   (System/exit 0)
   (catch Throwable thrown

@@ -47,12 +47,19 @@ class KnossosInstallationTest {
 
     @Test
     void aFailureSaysWhatToDoAndTheNextUseKeepsKnossosWithItsDependencies() throws Exception {
+        publish("knossos", "<dependencies><dependency>" + coordinate("missing") + "</dependency></dependencies>");
         assertThatThrownBy(this::classPath)
                 .isInstanceOfSatisfying(CommandFailed.class, failure -> assertThat(failure.line(false))
                         .contains("knossos:knossos:0.3.15", "Could not find", "network", "CONCORDAT_KNOSSOS"));
         assertThat(home.resolve("cache/concordat")).isEmptyDirectory();
 
+        assertThat(home.resolve(".m2")).doesNotExist();
+
+        Files.createDirectory(home.resolve("cache/concordat/knossos-0.3.15"));
         publish("needed", "");
+        Files.move(
+                repository().resolve("needed"),
+                Files.createDirectories(home.resolve(".m2/repository")).resolve("needed"));
         publish("knossos", "<dependencies><dependency>" + coordinate("needed") + "</dependency></dependencies>");
         String classPath = classPath();
         assertThat(new File(classPath).getParentFile().list())
