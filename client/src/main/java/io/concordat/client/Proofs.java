@@ -189,12 +189,14 @@ public final class Proofs {
             return "";
         }
 
-        private synchronized @Nullable Receipt joined(Receipt part) {
+        /** A valid receipt has exactly f+1 replies, and the thread of a later part may be the first to deliver. */
+        synchronized @Nullable Receipt joined(Receipt part) {
             Statement statement =
                     new Statement(part.bundle().digest().bytes(), part.batch().index(), part.outcome());
             List<Receipt> same = alike.computeIfAbsent(statement, s -> new ArrayList<>());
             int node = part.replies().get(0).node();
-            if (same.stream().noneMatch(p -> p.replies().get(0).node() == node)) {
+            if (same.size() < check.equal()
+                    && same.stream().noneMatch(p -> p.replies().get(0).node() == node)) {
                 same.add(part);
             }
             return same.size() < check.equal()

@@ -28,6 +28,14 @@ class ReceiptCollectorTest {
     }
 
     @Test
+    void aPartThatOvertakesTheDecidingOneMakesAValidReceipt() throws Exception {
+        assertThat(add(ReceiptFixture.by("42", 3))).isEmpty();
+        assertThat(parts.joined(ReceiptFixture.by("42", 1))).isNotNull();
+        assertThat(add(ReceiptFixture.by("42", 2))).isEmpty();
+        assertThat(CHECK.validate(parts.whole().get())).isNull();
+    }
+
+    @Test
     void repeatedAndFalsePartsDoNotCount() throws Exception {
         assertThat(add(ReceiptFixture.by("42", 3))).isEmpty();
         assertThat(add(ReceiptFixture.by("42", 3))).isEmpty();

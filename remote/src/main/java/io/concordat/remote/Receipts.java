@@ -78,7 +78,8 @@ public final class Receipts {
         return Futures.map(call.apply(recorder), result -> {
             Receipt receipt = recorder.receipt.get();
             if (receipt == null) {
-                throw new IllegalStateException("the call has executed no command, and queries have no receipts");
+                throw new IllegalStateException(
+                        "the call has submitted no command to the group that it got, and queries have no receipts");
             }
             return new Proved<>(result, receipt);
         });
