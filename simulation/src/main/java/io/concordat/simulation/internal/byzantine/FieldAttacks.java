@@ -198,6 +198,9 @@ public final class FieldAttacks {
     /** Values can replace each other when they have the same type; numbers, flags and bytes also need the same name. */
     private static String pool(Object value, String name) {
         if (value instanceof List<?> list) {
+            if (!list.isEmpty() && list.get(0) instanceof com.google.protobuf.MapEntry<?, ?>) {
+                return "map " + name; // the entries of all maps have one class, whatever their values are
+            }
             return "list of "
                     + (list.isEmpty() ? "nothing" : list.get(0).getClass().getName());
         }
