@@ -5,14 +5,14 @@
 . "$(dirname "$0")/lib.sh"
 DURATION=$(scaled 4 1)
 
-# measure NAME WARM-UP POINTS OPTIONS...: three passes in one client process, which has to warm up too
+# measure NAME WARM-UP POINTS OPTIONS...: four passes in one client process; the first still counts as warm-up
 measure() {
   expect "$1" step "$1" "$CONCORDAT" bench --cluster "$WORK/c" --warmup "$(scaled "$2" 1)s" --duration "${DURATION}s" \
-    --outstanding "$3,$3,$3" -o json "${@:4}"
+    --outstanding "$3,$3,$3,$3" -o json "${@:4}"
   expect "$1: every operation succeeded" \
-    test "$(jq -s 'length >= 3 and all(.completed > 0 and .failed + .unknown == 0)' "$STATE/$1")" = true
+    test "$(jq -s 'length >= 4 and all(.completed > 0 and .failed + .unknown == 0)' "$STATE/$1")" = true
   jq -sc --arg load "$1" 'def median(f): map(f) | sort | .[1];
-    group_by(.outstanding)[] | {load: $load, outstanding: .[0].outstanding, opsPerSecond: median(.opsPerSecond),
+    .[length / 4:] | group_by(.outstanding)[] | {load: $load, outstanding: .[0].outstanding, opsPerSecond: median(.opsPerSecond),
       min: (map(.opsPerSecond) | min), max: (map(.opsPerSecond) | max),
       p50Micros: median(.latencyMicros.p50), p99Micros: median(.latencyMicros.p99),
       serverCpuMicrosPerOp: median(.serverCpuMicrosPerOp), clientCpuMicrosPerOp: median(.clientCpuMicrosPerOp),
