@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AcceptanceFilesTest {
     private static final Path ACCEPTANCE = SourceTree.root().resolve("acceptance");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z0-9-]+)` \\| [0-9.]+ \\|");
+    private static final Pattern CITED = Pattern.compile("acceptance/(?:run +([a-z][a-z0-9-]*)|([a-z0-9-]+)\\.sh)");
 
     @Test
     void theIndexNamesEveryScript() {
@@ -26,6 +27,17 @@ class AcceptanceFilesTest {
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(indexed)
                 .allMatch(Files::isExecutable);
+    }
+
+    @Test
+    void everyCitedScriptExists() {
+        List<String> cited = SourceTree.files(SourceTree.root(), ".md", ".sh", ".java").stream()
+                .flatMap(file -> CITED.matcher(SourceTree.read(file)).results())
+                .map(citation -> citation.group(citation.group(1) == null ? 2 : 1))
+                .filter(name -> !name.equals("all"))
+                .toList();
+        assertThat(cited).isNotEmpty().allSatisfy(name -> assertThat(ACCEPTANCE.resolve(name + ".sh"))
+                .exists());
     }
 
     @Test
