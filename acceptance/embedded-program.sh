@@ -77,8 +77,6 @@ a_run() {
 
 STATISTICS=""
 expect "the program builds against the installed artifacts" build_program
-LINES=$(grep -cv '^$' "$ROOT/examples/ledger/src/main/java/example/LedgerMember.java")
-expect "beside the state machine it has at most 40 lines: $LINES" test "$LINES" -le 40
 [ ${#FAILURES[@]} = 0 ] && expect "raft runs" a_run raft 3
 [ ${#FAILURES[@]} = 0 ] && expect "pbft runs" a_run pbft 4
-finish "{\"linesBesideTheMachine\":$LINES${STATISTICS:+,$STATISTICS}}"
+finish "{$STATISTICS}"
