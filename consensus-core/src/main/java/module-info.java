@@ -10,6 +10,7 @@ module io.concordat.core {
     exports io.concordat.api;
     exports io.concordat.batch;
     exports io.concordat.bytes;
+    exports io.concordat.change;
     exports io.concordat.config;
     exports io.concordat.crypto;
     exports io.concordat.error;
@@ -17,6 +18,14 @@ module io.concordat.core {
     exports io.concordat.replica;
     exports io.concordat.runtime;
     exports io.concordat.transport;
+    exports io.concordat.change.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.simulation,
+            io.concordat.storage;
     exports io.concordat.runtime.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -10,6 +10,10 @@ module io.concordat.engine {
     exports io.concordat.engine.internal.diagnosis to
             io.concordat.node,
             io.concordat.simulation;
+    exports io.concordat.engine.internal.epoch to
+            io.concordat.node,
+            io.concordat.simulation,
+            io.concordat.storage;
     exports io.concordat.engine.internal.execution to
             io.concordat.node;
     exports io.concordat.engine.internal.log to

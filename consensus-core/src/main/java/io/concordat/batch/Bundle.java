@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bundle {
     private static final int VERSION = 1;
+
+    /** Of a {@link #change}. Releases that know no epochs cannot decode it, and so never execute it as an END. */
+    private static final int CHANGE_VERSION = 2;
+
     private static final int HEADER_LENGTH = 166;
 
     /** In a field that an OPEN does not use. Clients of revision 1 wrote 0, so it shows where their log ends. */
@@ -156,6 +160,32 @@ public final class Bundle {
         return of(Kind.END, from, 0, 0, 0, 0, payload, by);
     }
 
+    /**
+     * An END that asks to end the epoch. The session id is used once. Result: the number of the next epoch, u64.
+     *
+     * @param change an encoded {@code Change}
+     */
+    public static Bundle change(Identity from, Bytes change, HeaderSigner by) {
+        Fields fields = new Fields(
+                Kind.END,
+                from.cluster(),
+                from.group(),
+                from.session(),
+                from.clientKey(),
+                0,
+                0,
+                0,
+                0,
+                change.length(),
+                Hash.of(change).bytes());
+        return of(CHANGE_VERSION, fields, change, by);
+    }
+
+    /** Whether this was made by {@link #change}. */
+    public boolean isChange() {
+        return header.get(0) == CHANGE_VERSION;
+    }
+
     private static Bundle of(
             Kind kind,
             Identity from,
@@ -165,27 +195,6 @@ public final class Bundle {
             long events,
             Bytes payload,
             HeaderSigner by) {
-        Bytes payloadDigest = Hash.of(payload).bytes();
-        Bytes header = new ByteWriter(HEADER_LENGTH)
-                .u8(VERSION)
-                .u8(kind.ordinal())
-                .raw(from.cluster())
-                .u32(from.group())
-                .raw(from.session())
-                .raw(from.clientKey())
-                .u64(first)
-                .u32(count)
-                .u64(replies)
-                .u64(events)
-                .u32(payload.length())
-                .raw(payloadDigest)
-                .toBytes();
-        Bytes signature = by.sign(Bytes.concat(DOMAIN, header));
-        Bytes encoded = new ByteWriter(12 + header.length() + signature.length() + payload.length())
-                .sized(header)
-                .sized(signature)
-                .sized(payload)
-                .toBytes();
         Fields fields = new Fields(
                 kind,
                 from.cluster(),
@@ -197,7 +206,31 @@ public final class Bundle {
                 replies,
                 events,
                 payload.length(),
-                payloadDigest);
+                Hash.of(payload).bytes());
+        return of(VERSION, fields, payload, by);
+    }
+
+    private static Bundle of(int version, Fields fields, Bytes payload, HeaderSigner by) {
+        Bytes header = new ByteWriter(HEADER_LENGTH)
+                .u8(version)
+                .u8(fields.kind.ordinal())
+                .raw(fields.cluster)
+                .u32(fields.group)
+                .raw(fields.session)
+                .raw(fields.clientKey)
+                .u64(fields.firstNumber)
+                .u32(fields.count)
+                .u64(fields.repliesAcknowledged)
+                .u64(fields.eventsAcknowledged)
+                .u32(fields.payloadLength)
+                .raw(fields.payloadDigest)
+                .toBytes();
+        Bytes signature = by.sign(Bytes.concat(DOMAIN, header));
+        Bytes encoded = new ByteWriter(12 + header.length() + signature.length() + payload.length())
+                .sized(header)
+                .sized(signature)
+                .sized(payload)
+                .toBytes();
         return new Bundle(fields, header, signature, payload, encoded);
     }
 
@@ -233,11 +266,12 @@ public final class Bundle {
     private static Fields fields(Bytes header) throws MalformedException {
         ByteReader head = new ByteReader(header);
         int version = head.u8();
-        if (version != VERSION) {
+        int kind = head.u8();
+        if (version != VERSION && (version != CHANGE_VERSION || kind != Kind.END.ordinal())) {
             throw new MalformedException("bundle version " + version + ", expected " + VERSION);
         }
         Fields fields = new Fields(
-                Kind.of(head.u8()),
+                Kind.of(kind),
                 head.raw(16),
                 head.u32(),
                 head.raw(16),

@@ -1,0 +1,250 @@
+package io.concordat.change;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.config.Membership;
+import io.concordat.config.Settings;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that the members agree on during one epoch. Immutable. The {@code with} methods describe a change; they
+ * throw {@link IllegalArgumentException} for a configuration that contradicts itself.
+ */
+public final class Configuration {
+    /** Of the encoding. A change must also fit {@code limits.bundle-bytes}. */
+    public static final int MAX_BYTES = 128 << 10;
+
+    private static final int FORMAT = 1;
+    private static final Bytes DOMAIN = Bytes.utf8("concordat/configuration/1\n");
+
+    private final Content content;
+    private final Bytes encoded;
+    private final Hash digest;
+
+    private record Content(
+            long epoch,
+            int revision,
+            int lastNode,
+            Roster roster,
+            List<EnrolledClient> clients,
+            List<GroupDefinition> groups,
+            Settings settings) {
+        Content {
+            clients = clients.stream()
+                    .sorted(Comparator.comparing(EnrolledClient::key))
+                    .toList();
+            groups = groups.stream()
+                    .sorted(Comparator.comparingInt(GroupDefinition::id))
+                    .toList();
+            lastNode = Math.max(
+                    lastNode, roster.members().get(roster.members().size() - 1).node());
+            Fields.requireDistinct("the client key", clients.stream().map(EnrolledClient::key));
+            Fields.requireDistinct(
+                    "the client", clients.stream().map(EnrolledClient::name).filter(n -> !n.isEmpty()));
+            Fields.requireDistinct("the group number", groups.stream().map(GroupDefinition::id));
+            Fields.requireDistinct("the group", groups.stream().map(GroupDefinition::name));
+            if (epoch < 0 || revision < 1) {
+                throw new IllegalArgumentException("epoch " + epoch + " with engine revision " + revision);
+            }
+        }
+    }
+
+    private Configuration(Content content) {
+        this.content = content;
+        ByteWriter out = new ByteWriter(2_048)
+                .u8(FORMAT)
+                .u64(content.epoch)
+                .u32(content.revision)
+                .u32(content.lastNode);
+        this.encoded = content.roster
+                .encode(out)
+                .list(content.clients, EnrolledClient::encode)
+                .list(content.groups, GroupDefinition::encode)
+                .list(content.settings.values().entrySet(), (each, to) -> to.sized(Bytes.utf8(each.getKey()))
+                        .sized(Bytes.utf8(each.getValue())))
+                .toBytes();
+        this.digest = Hash.of(DOMAIN, encoded);
+    }
+
+    /** The configuration of epoch 0. */
+    public static Configuration first(
+            Roster roster,
+            List<EnrolledClient> clients,
+            List<GroupDefinition> groups,
+            Settings settings,
+            int revision) {
+        return new Configuration(new Content(0, revision, 0, roster, clients, groups, settings));
+    }
+
+    public long epoch() {
+        return content.epoch;
+    }
+
+    /** The revision of the rules by which the engine executes commands. */
+    public int revision() {
+        return content.revision;
+    }
+
+    /** The highest number that a member has ever had. */
+    public int lastNode() {
+        return content.lastNode;
+    }
+
+    public Roster roster() {
+        return content.roster;
+    }
+
+    public List<EnrolledClient> clients() {
+        return content.clients;
+    }
+
+    public List<GroupDefinition> groups() {
+        return content.groups;
+    }
+
+    public Optional<GroupDefinition> group(int id) {
+        return groups().stream().filter(group -> group.id() == id).findFirst();
+    }
+
+    public Optional<GroupDefinition> group(String name) {
+        return groups().stream().filter(group -> group.name().equals(name)).findFirst();
+    }
+
+    /** Defaults are written out, so that a later release cannot change them. */
+    public Settings settings() {
+        return content.settings;
+    }
+
+    /** The voters, and the keys that may send commands: those of clients and of administrators. */
+    public Membership membership() {
+        return new Membership(
+                epoch(),
+                roster().membership(epoch()).members(),
+                clients().stream().map(EnrolledClient::key).toList(),
+                clients().stream()
+                        .filter(EnrolledClient::admin)
+                        .map(EnrolledClient::key)
+                        .toList());
+    }
+
+    /** The same configuration for the next epoch. */
+    public Configuration next() {
+        return new Configuration(
+                new Content(epoch() + 1, revision(), lastNode(), roster(), clients(), groups(), settings()));
+    }
+
+    public Configuration withRevision(int revision) {
+        return new Configuration(new Content(epoch(), revision, lastNode(), roster(), clients(), groups(), settings()));
+    }
+
+    public Configuration withRoster(Roster roster) {
+        return new Configuration(new Content(epoch(), revision(), lastNode(), roster, clients(), groups(), settings()));
+    }
+
+    public Configuration withProtocol(String protocol) {
+        return withRoster(new Roster(protocol, roster().members()));
+    }
+
+    /** Adds {@code member}, or replaces the one with its number. */
+    public Configuration withMember(ClusterMember member) {
+        return withRoster(new Roster(
+                roster().protocol(),
+                Stream.concat(others(member.node()), Stream.of(member)).toList()));
+    }
+
+    public Configuration withoutMember(int node) {
+        return withRoster(new Roster(roster().protocol(), others(node).toList()));
+    }
+
+    private Stream<ClusterMember> others(int node) {
+        return roster().members().stream().filter(member -> member.node() != node);
+    }
+
+    public Configuration withClients(List<EnrolledClient> clients) {
+        return new Configuration(new Content(epoch(), revision(), lastNode(), roster(), clients, groups(), settings()));
+    }
+
+    /** Adds {@code group}, or replaces the one with its number. */
+    public Configuration withGroup(GroupDefinition group) {
+        List<GroupDefinition> all = Stream.concat(
+                        groups().stream().filter(each -> each.id() != group.id()), Stream.of(group))
+                .toList();
+        return new Configuration(new Content(epoch(), revision(), lastNode(), roster(), clients(), all, settings()));
+    }
+
+    public Configuration withSettings(Settings settings) {
+        return new Configuration(new Content(epoch(), revision(), lastNode(), roster(), clients(), groups(), settings));
+    }
+
+    public Configuration withSetting(String key, String value) {
+        TreeMap<String, String> values = new TreeMap<>(settings().values());
+        values.put(key, value);
+        return withSettings(new Settings(values));
+    }
+
+    /** Canonical: equal configurations have equal bytes. */
+    public Bytes encode() {
+        return encoded;
+    }
+
+    public Hash digest() {
+        return digest;
+    }
+
+    public static Configuration decode(Bytes encoded) throws MalformedException {
+        ByteReader in = new ByteReader(encoded);
+        int format = in.u8();
+        if (format != FORMAT || encoded.length() > MAX_BYTES) {
+            throw new MalformedException(
+                    "a configuration of format " + format + " with " + encoded.length() + " bytes");
+        }
+        try {
+            Configuration decoded = new Configuration(new Content(
+                    in.u64(),
+                    in.u32(),
+                    in.u32(),
+                    Roster.decode(in),
+                    in.list(36, EnrolledClient::decode),
+                    in.list(24, GroupDefinition::decode),
+                    settings(in)));
+            if (!decoded.encoded.equals(encoded)) {
+                throw new MalformedException("a configuration that is not in its canonical encoding");
+            }
+            return decoded;
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException("a configuration: " + e.getMessage(), e);
+        }
+    }
+
+    private static Settings settings(ByteReader in) throws MalformedException {
+        TreeMap<String, String> values = new TreeMap<>();
+        for (int left = in.count(8); left > 0; left--) {
+            values.put(Fields.text(in), Fields.text(in));
+        }
+        return new Settings(values);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Configuration that && digest.equals(that.digest);
+    }
+
+    @Override
+    public int hashCode() {
+        return digest.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "epoch " + epoch() + ": " + roster().protocol() + " with the voters "
+                + roster().voters().stream().map(ClusterMember::node).toList();
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * What members and clients sign, store and exchange to go from one epoch to the next. docs/understand/handover.md
+ * explains the rules. All decoders accept hostile input.
+ */
+@NullMarked
+package io.concordat.change.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package io.concordat.engine.internal.epoch;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Abilities;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.crypto.Signer;
+import io.concordat.engine.HostSetup;
+import io.concordat.error.StartRefused;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node provides so that its groups can go from epoch to epoch. Production and simulator each have one. Its
+ * methods are called on any thread. Only those that declare an {@link IOException} may wait for the disk.
+ */
+public interface EpochHost {
+    /** Epoch 0, as the node's files describe it. */
+    Configuration first();
+
+    /**
+     * The history of group 0 that the node has beside its logs, from joining or from {@link #learned}. A node that has
+     * executed nothing goes straight to the newest epoch, and needs no code of the earlier ones.
+     */
+    EpochHistory known();
+
+    /**
+     * The parts of this node in an epoch: {@code genesis} is {@link Configuration#membership()}; protocol, settings,
+     * limits, machines and signer are those that it selects. Disk, transport, runtime, facts and the change feed of a
+     * group are the same objects in all epochs. A node that is no member gets the key that it had last.
+     *
+     * @throws StartRefused naming the version, key or setting with which this node cannot run
+     */
+    HostSetup setup(Configuration configuration) throws StartRefused;
+
+    /**
+     * The signer for a public key that this node has or had as a member; null if it has no such private key.
+     */
+    @Nullable
+    Signer signer(Bytes publicKey);
+
+    Abilities abilities();
+
+    /** The checks of a start that {@link #setup} leaves out, such as the heap. Called before this node signs READY. */
+    default void check(Configuration next) throws StartRefused {}
+
+    /** Called before the node signs or stores anything that earlier releases cannot read. Idempotent. */
+    default void raiseFormat() throws IOException {}
+
+    /** See {@link NodeOperations#NEW_KEY}. The private key is durable when it returns. */
+    Bytes newKey() throws IOException;
+
+    /**
+     * Group 0 has a newer certificate; {@code history} has its configuration. From now on connections must admit the
+     * members of this epoch and the one before, and the clients of this epoch. Calls come in order.
+     */
+    void learned(EpochHistory history);
+
+    /** Group 0 runs in this epoch, and the host has all of its groups. Not called for the epoch of the start. */
+    default void entered(Configuration configuration) {}
+
+    /** All groups have executed an entry that a quorum of this epoch has committed: removed members are not needed. */
+    default void settled(Configuration configuration) {}
+}
