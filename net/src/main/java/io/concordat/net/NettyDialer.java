@@ -2,6 +2,8 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.Hello.ConnectionRole;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +71,18 @@ public final class NettyDialer implements ClientDialer {
                 0, config.cluster(), config.agreed(), config.security(), config.limits(), new WireCounters(), values);
         loops = new IoLoops("io-client", config.ioThreads());
     }
+
+    /**
+     * From now on, dials the members of the newest epoch. Call it before the first dial, also in epoch 0, and for every
+     * later epoch. An older history is ignored. {@link Config} describes the client's cluster.toml.
+     */
+    public void follow(EpochHistory history) {}
+
+    /**
+     * Receives certificates of later epochs, on a thread of the dialer. They come from a handshake that has failed
+     * because the node has another key or number now. The dialer has verified them, and follows them by itself.
+     */
+    public void onEpochs(Consumer<EpochUpdate> listener) {}
 
     @Override
     public void dial(int node, Listener listener) {

@@ -1,6 +1,8 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.net.Hello.RejectReason;
 import io.concordat.net.PeerLink.PeerDialler;
@@ -31,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,7 +124,23 @@ public final class NettyTransport implements Transport {
         config.peers().forEach(this::locate);
     }
 
-    /** Where {@code node} listens for nodes from now on; used by the next dial. */
+    /**
+     * From now on, admits the members of the newest epoch and, until {@link #settled}, those of the one before; and
+     * the clients of the newest epoch. Call it before {@link #start}, also in epoch 0, and for every later epoch.
+     * {@link Config} describes epoch 0, but for this node's own key and ports.
+     */
+    public void follow(EpochHistory history, Limits limits) {}
+
+    /** The members and keys of the epochs before {@code epoch} are no longer needed. */
+    public void settled(long epoch) {}
+
+    /** A key of this node. New connections use it as soon as the newest epoch enrols it. */
+    public void identity(Ed25519Key key) {}
+
+    /** Receives certificates of later epochs that a handshake has brought, on a thread of the transport. */
+    public void onEpochs(Consumer<EpochUpdate> listener) {}
+
+    /** Where {@code node} listens for nodes from now on, whatever an epoch says; used by the next dial. */
     public void locate(int node, InetSocketAddress address) {
         if (address.getPort() != 0) {
             addresses.put(node, address);
