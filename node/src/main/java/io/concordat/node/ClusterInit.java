@@ -1,6 +1,7 @@
 package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Settings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
@@ -9,7 +10,9 @@ import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
 import io.concordat.files.HostAddress;
+import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
@@ -20,6 +23,7 @@ import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +155,57 @@ public record ClusterInit(
         // Last, because commands look for it: a half-made directory is no cluster.
         Files.writeString(directory.resolve(ClusterFile.NAME), facts);
         sync(directory.resolve(ClusterFile.NAME));
+    }
+
+    /**
+     * Writes the directory of a member that a change has added. {@code node.toml} comes last, so after a crash the call
+     * can be repeated. Files that are there already must have the same keys.
+     *
+     * @param first epoch 0, as all members have it
+     * @param history with the configuration of an epoch in which the node is a member
+     * @throws ConfigRefused if the node is no member with this key, or the directory is that of another node
+     */
+    public static void join(Path directory, ClusterFile first, EpochHistory history, NewMember member)
+            throws IOException {
+        if (history.configuration() == null
+                || history.roster()
+                        .member(member.node())
+                        .filter(found -> found.key().equals(member.key().publicKey()))
+                        .isEmpty()) {
+            throw ConfigRefused.usage(
+                    "epoch " + history.epoch() + " has no node " + member.node() + " with this key",
+                    "a member that the cluster has added");
+        }
+        ConfigKeys.check(member.own().values(), ConfigKey.Scope.NODE, NodeFile.NAME);
+        Path key = directory.resolve(NodeFile.KEY_FILE);
+        boolean begun = Files.exists(key) && Files.size(key) > 0;
+        if (Files.exists(directory.resolve(NodeFile.NAME))
+                || (begun && !Ed25519Key.read(key).seed().equals(member.key().seed()))) {
+            throw ConfigRefused.usage(
+                    directory + " is the directory of a node already; nothing was touched", "a new or empty directory");
+        }
+        DurableFiles.createDirectories(directory);
+        if (!begun) {
+            Files.deleteIfExists(key);
+            member.key().write(key);
+        }
+        Path client = directory.resolve(ClientFile.NAME);
+        if (member.client() != null && (Files.notExists(client) || Files.size(client) == 0)) {
+            Files.deleteIfExists(client);
+            SecretFile.create(client, member.client().write());
+        }
+        Files.writeString(directory.resolve(ClusterFile.NAME), first.write());
+        EpochsFile.write(directory, history);
+        Path data = directory.resolve(NodeFile.DATA);
+        if (!DataDirectory.isFresh(data, first.id(), member.node())) {
+            DataDirectory.create(data, first.id(), member.node());
+        }
+        sync(directory);
+        Path partial = directory.resolve(NodeFile.NAME + ".part");
+        Files.writeString(partial, new NodeFile(member.node(), member.own()).write());
+        DurableFiles.sync(partial);
+        Files.move(partial, directory.resolve(NodeFile.NAME), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(directory);
     }
 
     /** Throws {@link ConfigRefused} unless {@code directory} is new, empty, or holds empty volumes for nodes. */

@@ -2,6 +2,11 @@ package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
@@ -16,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code cluster.toml}: the configuration that all nodes and clients of a cluster share.
@@ -63,7 +69,7 @@ public record ClusterFile(
         TomlFile toml = TomlFile.parse(text, origin, false);
         SortedMap<String, String> settings = toml.flattened("settings", List.of());
         ConfigKeys.check(settings, ConfigKey.Scope.CLUSTER, NAME);
-        for (String key : List.of("protocol", "services", "groups")) {
+        for (String key : ConfigKeys.OUTSIDE_SETTINGS) {
             if (settings.containsKey(key)) {
                 throw ConfigRefused.usage(
                         origin + ": " + key + " has no effect under [settings]",
@@ -199,6 +205,57 @@ public record ClusterFile(
         keys.addAll(admins);
         return new Membership(
                 0, nodes.stream().map(n -> new Member(n.node(), n.publicKey())).toList(), keys, admins);
+    }
+
+    /** The members of epoch 0. */
+    public Roster roster() {
+        return new Roster(
+                protocol,
+                nodes.stream()
+                        .map(n -> new ClusterMember(
+                                n.node(), n.publicKey(), true, n.host(), n.peerPort(), n.clientPort(), ""))
+                        .toList());
+    }
+
+    /** Group 0 in epoch 0; {@link EpochsFile} continues it. */
+    public EpochHistory history() {
+        return new EpochHistory(id, roster());
+    }
+
+    /** The clients and administrators of epoch 0, which have no names. */
+    public List<EnrolledClient> enrolled() {
+        return Stream.concat(clients.stream(), admins.stream())
+                .distinct()
+                .map(key -> new EnrolledClient("", key, admins.contains(key)))
+                .toList();
+    }
+
+    /** The same cluster in another epoch, without its learners. Clients of earlier releases can read it. */
+    public ClusterFile at(Configuration configuration) {
+        TreeMap<String, String> differing =
+                new TreeMap<>(configuration.settings().values());
+        differing.entrySet().removeIf(each -> ConfigKeys.same(each.getKey(), each.getValue(), null));
+        return new ClusterFile(
+                id,
+                configuration.roster().protocol(),
+                configuration.roster().voters().stream().map(ClusterFile::entry).toList(),
+                keys(configuration, false),
+                keys(configuration, true),
+                configuration.groups().stream()
+                        .map(group -> new GroupEntry(group.id(), group.name(), group.services()))
+                        .toList(),
+                Settings.of(differing));
+    }
+
+    public static NodeEntry entry(ClusterMember member) {
+        return new NodeEntry(member.node(), member.host(), member.peerPort(), member.clientPort(), member.key());
+    }
+
+    private static List<Bytes> keys(Configuration configuration, boolean admin) {
+        return configuration.clients().stream()
+                .filter(client -> client.admin() == admin)
+                .map(EnrolledClient::key)
+                .toList();
     }
 
     /**

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The registry of all configuration keys: what is not here is refused, what is here is documented. */
 public final class ConfigKeys {
+    /** Keys that stand for other parts of a configuration than its settings. */
+    public static final List<String> OUTSIDE_SETTINGS = List.of("protocol", "services", "groups");
+
     /** Of a bundle's header, signature and frame. */
     private static final int BUNDLE_OVERHEAD = 512;
 
@@ -189,6 +192,25 @@ public final class ConfigKeys {
                         "a key of changes, client, limits, raft or snapshot");
             }
         });
+    }
+
+    /**
+     * All agreed settings as a configuration holds them: each value in one spelling, and the defaults written out. A
+     * key without a default stays absent. Keys of a node are dropped, and unknown keys stay as they are. Throws {@link
+     * ConfigRefused} for a value that cannot be used.
+     */
+    public static Settings explicit(Settings settings) {
+        TreeMap<String, String> all = new TreeMap<>(settings.values());
+        for (ConfigKey key : ALL.values()) {
+            String value = settings.text(key.name(), key.otherwise());
+            if (key.scope() == NODE || OUTSIDE_SETTINGS.contains(key.name()) || value.isEmpty()) {
+                all.remove(key.name());
+            } else {
+                key.check(value);
+                all.put(key.name(), key.canonical(value));
+            }
+        }
+        return Settings.of(all);
     }
 
     /** The value of a key of kind TEXT or NUMBER, or its default. */

@@ -51,6 +51,12 @@ public final class DataDirectory implements AutoCloseable {
         new Identity(cluster, node, true).write(path.resolve("IDENTITY"));
     }
 
+    /** Whether the directory is as {@link #create} has left it for this node. */
+    public static boolean isFresh(Path path, Bytes cluster, int node) throws IOException {
+        Path file = path.resolve("IDENTITY");
+        return Files.exists(file) && Identity.read(file).equals(new Identity(cluster, node, true));
+    }
+
     /**
      * Locks the directory for this process. One that is missing or empty was lost: it is not fresh, and its groups
      * begin with a recovery. A log without {@code IDENTITY} is accepted, because its records name their owner. A

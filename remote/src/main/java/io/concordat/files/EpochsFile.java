@@ -1,0 +1,137 @@
+package io.concordat.files;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.error.ErrorCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code epochs}: the certificates that lead from {@code cluster.toml}, which stays epoch 0, to a later
+ * configuration. It holds no secret and proves itself, so it may be copied from any node or client of the cluster.
+ */
+public final class EpochsFile {
+    public static final String NAME = "epochs";
+
+    private static final int LARGEST = 64 << 20;
+    private static final int LONGEST_HEAD = 128;
+    private static final Pattern HEAD =
+            Pattern.compile("concordat-epochs 1\r?\ncluster ([0-9a-f]{32})\r?\nepoch (\\d{1,18})\r?\n");
+
+    private EpochsFile() {}
+
+    /** Verifies every certificate. Epoch 0 if there is no such file. Throws {@link ConfigRefused}. */
+    public static EpochHistory read(Path directory, ClusterFile first) {
+        Path file = directory.resolve(NAME);
+        try {
+            return parse(content(file, LARGEST + 1), file.toString(), first);
+        } catch (NoSuchFileException e) {
+            return first.history();
+        } catch (IOException e) {
+            throw ConfigRefused.usage("cannot read " + file + ": " + FileErrors.describe(e), "a readable file");
+        }
+    }
+
+    /** Reads the content of such a file. Throws {@link ConfigRefused}, which names {@code origin}. */
+    public static EpochHistory parse(String text, String origin, ClusterFile first) {
+        Matcher head = HEAD.matcher(text);
+        if (text.length() > LARGEST || !head.lookingAt()) {
+            throw damaged(origin, "it is not in the format concordat-epochs 1, or larger than 64 MiB");
+        }
+        if (!head.group(1).equals(first.id().toHex())) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_CLUSTER,
+                    origin + " belongs to cluster " + head.group(1) + ", and " + ClusterFile.NAME + " to "
+                            + first.id().toHex(),
+                    "two files of one cluster");
+        }
+        try {
+            ByteReader in = new ByteReader(Bytes.wrap(Base64.getMimeDecoder().decode(text.substring(head.end()))));
+            EpochUpdate update = EpochUpdate.decode(in);
+            in.end();
+            EpochHistory history = first.history().extend(update, new Ed25519Verifier());
+            if (history.epoch() != Long.parseLong(head.group(2))) {
+                throw damaged(origin, "its certificates end at epoch " + history.epoch());
+            }
+            return history;
+        } catch (MalformedException | IllegalArgumentException e) {
+            throw damaged(origin, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ConfigRefused damaged(String origin, String why) {
+        return new ConfigRefused(
+                ErrorCode.WRONG_CONFIGURATION,
+                origin + " is damaged, or does not continue the members in " + ClusterFile.NAME + ": " + why,
+                "the members with which the cluster began in " + ClusterFile.NAME + ", and the file " + NAME
+                        + " of another node or client");
+    }
+
+    /** The content of the file. */
+    public static String text(EpochHistory history) {
+        return "concordat-epochs 1\ncluster " + history.cluster().toHex() + "\nepoch " + history.epoch() + "\n"
+                + Base64.getMimeEncoder(76, new byte[] {'\n'})
+                        .encodeToString(history.whole().encode().toArray())
+                + "\n";
+    }
+
+    /**
+     * Replaces the file atomically, unless it has a later epoch. A history without its configuration, such as that of
+     * epoch 0, is not written. The content is synced, the directory is not.
+     */
+    public static synchronized void write(Path directory, EpochHistory history) throws IOException {
+        Path file = directory.resolve(NAME);
+        if (history.configuration() == null || isNewer(file, history)) {
+            return;
+        }
+        // Several processes may share the directory of a client.
+        Path partial = directory.resolve(NAME + "." + UUID.randomUUID() + ".part");
+        try {
+            try (FileChannel out = FileChannel.open(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                ByteBuffer content = StandardCharsets.US_ASCII.encode(text(history));
+                while (content.hasRemaining()) {
+                    out.write(content);
+                }
+                out.force(true);
+            }
+            if (!isNewer(file, history)) {
+                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            }
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private static boolean isNewer(Path file, EpochHistory history) throws IOException {
+        try {
+            Matcher head = HEAD.matcher(content(file, LONGEST_HEAD));
+            return head.lookingAt()
+                    && head.group(1).equals(history.cluster().toHex())
+                    && Long.parseLong(head.group(2)) > history.epoch();
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    private static String content(Path file, int most) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(most), StandardCharsets.ISO_8859_1);
+        }
+    }
+}
