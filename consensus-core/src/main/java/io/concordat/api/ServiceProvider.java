@@ -2,6 +2,7 @@ package io.concordat.api;
 
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import java.util.Optional;
 
 /**
  * Makes a service available by name ({@code services = ["counter"]} in cluster.toml). Found through {@link
@@ -17,5 +18,10 @@ public interface ServiceProvider {
     /** As {@link #create(Limits)}, with the settings on which all members agree. */
     default StateMachine create(Limits limits, Settings settings) {
         return create(limits);
+    }
+
+    /** Creates what runs beside the machines of one group on one node; empty if the service has no such part. */
+    default Optional<ServiceFront> front() {
+        return Optional.empty();
     }
 }

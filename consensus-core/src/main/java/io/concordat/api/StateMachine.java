@@ -112,6 +112,14 @@ public interface StateMachine {
     default void sessionEnded(Bytes session, Expiry at) {}
 
     /**
+     * The state is final up to the batch {@code index}: nothing of it is rolled back. Called after each batch, and when
+     * a replica has opened this machine on a stored or installed state, so indexes can be skipped or repeated. Here a
+     * machine can hand an immutable view, such as {@link KeyedState#freeze}, to other threads of its process. It must
+     * return within microseconds and change nothing that a command depends on. An exception is logged.
+     */
+    default void settled(long index, long clusterNanos) {}
+
+    /**
      * Metrics by name, such as how many locks are held. Nodes export them. Called about once a
      * second; must be cheap and change nothing. They may differ between replicas. At most 1,000 are exported.
      */

@@ -57,6 +57,7 @@ public final class RunningNode extends HostedNode {
     private final ClusterFile cluster;
     private final NodeShutdown shutdown;
     private volatile @Nullable HttpPort http;
+    private volatile @Nullable ServiceFronts fronts;
     private ClusterConnection.@Nullable Groups clients;
     private boolean closed;
 
@@ -99,7 +100,8 @@ public final class RunningNode extends HostedNode {
         NodeEntry entry = cluster.node(own.node());
         Protocols.checkSettings(cluster.protocol(), cluster.settings());
         HeapBudget.check(cluster.settings(), cluster.groups().size(), own.heapBytes());
-        List<HostedGroup> groups = StateMachines.groups(cluster, machines, own.settings());
+        ServiceFronts fronts = new ServiceFronts(home, own.settings());
+        List<HostedGroup> groups = StateMachines.groups(cluster, machines, own.settings(), fronts);
         long spareHeap = NodeHeap.of(cluster.settings(), own.settings(), groups).check(own.heapBytes());
         Ed25519Key key = key(home, entry);
         if (cluster.nodes().size() == 1) {
@@ -144,6 +146,8 @@ public final class RunningNode extends HostedNode {
         }
         try {
             node.http = HttpPort.open(node, own.settings());
+            node.fronts = fronts;
+            fronts.follow(node, node::cluster);
             return node;
         } catch (StartRefused | RuntimeException | Error e) {
             node.close();
@@ -220,7 +224,7 @@ public final class RunningNode extends HostedNode {
             closed = true;
             connected = clients;
         }
-        shutdown.close(connected, http, host, setup.runtime());
+        shutdown.close(fronts, connected, http, host, setup.runtime());
     }
 
     /** Closes all connections without notice, as a crash does, then releases the files: for demonstrations. */

@@ -29,7 +29,10 @@ final class StateMachines {
      * Throws {@link ConfigRefused} for a group without a state machine, and for a state machine without a group.
      */
     static List<HostedGroup> groups(
-            ClusterFile cluster, SortedMap<String, Supplier<StateMachine>> machines, Settings settings) {
+            ClusterFile cluster,
+            SortedMap<String, Supplier<StateMachine>> machines,
+            Settings settings,
+            ServiceFronts fronts) {
         List<HostedGroup> hosted = new ArrayList<>();
         ChangeFeed feeds = changes(settings);
         for (GroupEntry group : cluster.groups()) {
@@ -42,7 +45,7 @@ final class StateMachines {
                             "a group of its own: `concordat init DIR --group NAME`");
                 }
                 checkServices(group.services(), cluster.settings());
-                machine = () -> services(group.services(), cluster.settings());
+                machine = () -> fronts.attach(group.name(), services(group.services(), cluster.settings()));
             } else if (machine == null) {
                 throw differs(
                         "cluster.toml names the group '" + group.name()

@@ -97,6 +97,31 @@ public final class ConfigKeys {
                     .means("Memory that a group's state may take by estimate: 160 bytes an entry and its content."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
                     .means("The part of it that the commands of one client key may fill."));
+    private static final List<ConfigKey> OF_ETCD = List.of(
+            ConfigKey.of(NODE, TEXT, "etcd.listen", "")
+                    .means("HOST or HOST:PORT of the etcd endpoint; by default the node's address and its peer port"
+                            + " + 3."),
+            ConfigKey.of(NODE, TEXT, "etcd.certificate", "")
+                    .means("PEM file with the certificate chain of the etcd endpoint. With it the port speaks TLS."),
+            ConfigKey.of(NODE, TEXT, "etcd.key", "").means("PEM file with the private key of that certificate."),
+            ConfigKey.of(NODE, TEXT, "etcd.client-ca", "")
+                    .means("PEM file with certificate authorities. Each etcd client needs a certificate from one."),
+            ConfigKey.of(NODE, FLAG, "etcd.plain", "false")
+                    .means("Whether the etcd endpoint may listen beyond loopback without TLS, open to everyone."),
+            ConfigKey.of(NODE, FLAG, "etcd.any-client", "false")
+                    .means("Whether it may listen beyond loopback with TLS but without client certificates."),
+            ConfigKey.of(NODE, DURATION, "etcd.progress-interval", "600s", "100ms to 86400s")
+                    .means("Pause between progress messages to idle watchers that have asked for them."),
+            ConfigKey.of(CLUSTER, TEXT, "etcd.advertise", "")
+                    .means("URLs in etcd's member list, as 1=https://a:2379,2=https://b:2379; by default each node's"
+                            + " host and its peer port + 3."),
+            ConfigKey.of(CLUSTER, BYTES, "etcd.quota", "128MiB", "1MiB to 64GiB")
+                    .means("Memory for etcd's keys, history and leases, by estimate. At most the limits of the state"
+                            + " count."),
+            ConfigKey.of(CLUSTER, DURATION, "etcd.retention", "3600s", "0s to 31536000s")
+                    .means("Age at which etcd's history is compacted. With 0s only clients compact."),
+            ConfigKey.of(CLUSTER, NUMBER, "etcd.retention-revisions", "100000", "1 to 1000000000")
+                    .means("Revisions of etcd's history beyond which it is compacted before that age."));
     /**
      * The components of {@link Limits}. All nodes agree on them, because several decide what a replica executes: two
      * replicas with different bounds would part ways.
@@ -139,7 +164,9 @@ public final class ConfigKeys {
     private static final SortedMap<String, ConfigKey> ALL = new TreeMap<>();
 
     static {
-        Stream.of(OF_A_NODE, OF_THE_CLUSTER, BOUNDS).flatMap(List::stream).forEach(key -> ALL.put(key.name(), key));
+        Stream.of(OF_A_NODE, OF_THE_CLUSTER, OF_ETCD, BOUNDS)
+                .flatMap(List::stream)
+                .forEach(key -> ALL.put(key.name(), key));
     }
 
     private ConfigKeys() {}

@@ -1,5 +1,6 @@
 package io.concordat.services;
 
+import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
@@ -12,6 +13,7 @@ import io.concordat.services.lock.LockMessages.LockLimits;
 import io.concordat.services.lock.state.Locks;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,6 +75,12 @@ public final class ServiceCatalog {
             machines.put(name, ask(provider, "create", () -> provider.create(limits, settings)));
         }
         return new Services(machines);
+    }
+
+    /** As {@link ServiceProvider#front}; empty for an unknown name. */
+    public Optional<ServiceFront> front(String name) {
+        ServiceProvider provider = providers.get(name);
+        return provider == null ? Optional.empty() : ask(provider, "front", provider::front);
     }
 
     public static final class CounterProvider implements ServiceProvider {

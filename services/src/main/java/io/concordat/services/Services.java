@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,11 @@ public final class Services implements StateMachine {
 
     private static String name(Bytes prefix) {
         return prefix.slice(1, prefix.length() - 1).toUtf8();
+    }
+
+    /** Visits the mounted machines with their names. */
+    public void forEach(BiConsumer<String, StateMachine> visitor) {
+        mounted.forEach((prefix, machine) -> visitor.accept(name(prefix), machine));
     }
 
     private interface Call<T> {
@@ -187,6 +193,22 @@ public final class Services implements StateMachine {
     public void sessionEnded(Bytes session, Expiry at) {
         mounted.forEach(
                 (prefix, machine) -> machine.sessionEnded(session, new MountedCommand(at, prefix, Bytes.EMPTY)));
+    }
+
+    /** A service that throws does not keep the others from the call. */
+    @Override
+    public void settled(long index, long clusterNanos) {
+        RuntimeException failure = null;
+        for (StateMachine machine : mounted.values()) {
+            try {
+                machine.settled(index, clusterNanos);
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     @Override

@@ -159,6 +159,11 @@ final class ObservedMachine implements StateMachine {
     }
 
     @Override
+    public void settled(long settledIndex, long clusterNanos) {
+        machine.settled(settledIndex, clusterNanos);
+    }
+
+    @Override
     public SortedMap<String, Long> metrics() {
         return machine.metrics();
     }

@@ -147,6 +147,14 @@ public final class DiagnosedMachine implements StateMachine {
     }
 
     @Override
+    public void settled(long index, long clusterNanos) {
+        reported("settled", null, () -> {
+            machine.settled(index, clusterNanos);
+            return true;
+        });
+    }
+
+    @Override
     public SortedMap<String, Long> metrics() {
         return reported("metrics", null, machine::metrics);
     }

@@ -104,6 +104,7 @@ public final class GroupMachine {
             feed.restarted(facts.index());
             changes.publishTo(feed);
         }
+        user.settled(facts.index(), facts.effectiveNanos());
     }
 
     /** A group before its first batch. */
@@ -192,6 +193,7 @@ public final class GroupMachine {
         state.writable(false);
         broken = false;
         changes.publish(batch.index(), now);
+        user.settled(batch.index(), now);
         for (Bundle bundle : batch.bundles()) {
             if (bundle.kind() == Bundle.Kind.QUERY && awaited.test(bundle)) {
                 results.add(answer(bundle));

@@ -125,6 +125,18 @@ final class UserMachine {
         return copy;
     }
 
+    /** As {@link StateMachine#settled}. */
+    void settled(long index, long clusterNanos) {
+        try {
+            calls.reading("settled", () -> {
+                machine.settled(index, clusterNanos);
+                return true;
+            });
+        } catch (MachineFailure e) {
+            calls.report(e, index, "Readers in this process may see an older state.");
+        }
+    }
+
     /** As {@link StateMachine#isFast}; false when the machine throws. */
     boolean isFast(Bytes request) {
         try {

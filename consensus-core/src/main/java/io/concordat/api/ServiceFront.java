@@ -1,0 +1,54 @@
+package io.concordat.api;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.error.StartRefused;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.SortedMap;
+
+/**
+ * The part of a service that runs beside its state machine on each node, such as a port for another protocol. It reads
+ * what the node's own machine hands over in {@link StateMachine#settled}, and writes through {@link Node#group}.
+ */
+public interface ServiceFront {
+    /**
+     * Called with each machine that the node gets from {@link ServiceProvider#create} for this group, on any thread and
+     * before {@link StateMachine#open}. Some machines are never opened.
+     */
+    void attach(StateMachine machine);
+
+    /**
+     * Called when the node runs and its group mounts the service. The node closes the result before it stops, and when
+     * the service is removed.
+     *
+     * @throws StartRefused for a setting that cannot be used, or a port that is taken
+     */
+    AutoCloseable start(Context context) throws StartRefused;
+
+    /** The node around a front. Thread-safe. Each call answers with the present configuration. */
+    interface Context {
+        Node node();
+
+        /** The group that mounts the service. */
+        String group();
+
+        /** The id of the cluster, 16 bytes. */
+        Bytes cluster();
+
+        /** {@code raft} or {@code pbft}. */
+        String protocol();
+
+        /** The host and the base port of each member, by its number. The addresses are not resolved. */
+        SortedMap<Integer, InetSocketAddress> members();
+
+        /** The agreed settings and those of this node, as far as they differ from their defaults. */
+        Settings settings();
+
+        Limits limits();
+
+        /** Relative paths in the settings begin here. */
+        Path directory();
+    }
+}

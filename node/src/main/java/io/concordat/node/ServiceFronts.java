@@ -1,0 +1,108 @@
+package io.concordat.node;
+
+import io.concordat.api.Node;
+import io.concordat.api.ServiceFront;
+import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ClusterFile.GroupEntry;
+import io.concordat.services.ServiceCatalog;
+import io.concordat.services.Services;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** The fronts of a node's services. Each runs while its group mounts the service. Thread-safe. */
+final class ServiceFronts implements AutoCloseable {
+    private final Path home;
+    private final Settings own;
+    private final Map<Mount, Optional<ServiceFront>> known = new ConcurrentHashMap<>();
+    private final Map<Mount, AutoCloseable> running = new HashMap<>();
+    private boolean closed;
+
+    private record Mount(String group, String service) {}
+
+    ServiceFronts(Path home, Settings own) {
+        this.home = home;
+        this.own = own;
+    }
+
+    /** Shows the new machines of a group to their fronts. Returns {@code services}. */
+    Services attach(String group, Services services) {
+        services.forEach((name, machine) -> front(new Mount(group, name)).ifPresent(front -> front.attach(machine)));
+        return services;
+    }
+
+    private Optional<ServiceFront> front(Mount mount) {
+        return known.computeIfAbsent(mount, key -> ServiceCatalog.onClassPath().front(key.service()));
+    }
+
+    /** Starts and stops fronts so that they match the services that {@code cluster} names now. */
+    synchronized void follow(Node node, Supplier<ClusterFile> cluster) throws StartRefused {
+        List<GroupEntry> groups = closed ? List.of() : cluster.get().groups();
+        List<Mount> mounted = groups.stream()
+                .flatMap(group -> group.services().stream().map(service -> new Mount(group.name(), service)))
+                .toList();
+        for (Mount mount : List.copyOf(running.keySet())) {
+            if (!mounted.contains(mount)) {
+                NodeShutdown.closeEach(running.remove(mount));
+            }
+        }
+        for (Mount mount : mounted) {
+            Optional<ServiceFront> front = front(mount);
+            if (front.isPresent() && !running.containsKey(mount)) {
+                running.put(mount, front.get().start(new Around(node, mount.group(), cluster, own, home)));
+            }
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        running.values().forEach(NodeShutdown::closeEach);
+        running.clear();
+    }
+
+    private record Around(Node node, String group, Supplier<ClusterFile> file, Settings own, Path directory)
+            implements ServiceFront.Context {
+        @Override
+        public Bytes cluster() {
+            return file.get().id();
+        }
+
+        @Override
+        public String protocol() {
+            return file.get().protocol();
+        }
+
+        @Override
+        public SortedMap<Integer, InetSocketAddress> members() {
+            SortedMap<Integer, InetSocketAddress> members = new TreeMap<>();
+            for (ClusterFile.NodeEntry entry : file.get().nodes()) {
+                members.put(entry.node(), InetSocketAddress.createUnresolved(entry.host(), entry.peerPort()));
+            }
+            return members;
+        }
+
+        @Override
+        public Settings settings() {
+            SortedMap<String, String> all = new TreeMap<>(file.get().settings().values());
+            all.putAll(own.values());
+            return Settings.of(all);
+        }
+
+        @Override
+        public Limits limits() {
+            return file.get().limits();
+        }
+    }
+}
