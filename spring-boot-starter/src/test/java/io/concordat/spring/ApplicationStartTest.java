@@ -10,11 +10,13 @@ import io.concordat.api.TypedGroup;
 import io.concordat.remote.ConcordatClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,9 +28,13 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 @Timeout(90)
@@ -44,6 +50,36 @@ class ApplicationStartTest {
             assertThat(Sum.add(node, "renamed", 3)).isEqualTo(3);
             assertThatThrownBy(() -> node.group("injected")).hasMessageContaining("no group");
         }
+    }
+
+    @Test
+    void aMachineWorksBehindAScopedOrLazyProxy() {
+        try (var context = start(IndirectMachines.class, IN_MEMORY)) {
+            Node node = context.getBean(Node.class);
+            assertThat(Sum.add(node, "scoped", 1)).isEqualTo(1);
+            assertThat(Sum.add(node, "lazy", 2)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aBeanThatAHostedMachineLooksUpIsNoGroupOfItsOwn() {
+        try (var context = start(IndirectMachines.class, IN_MEMORY)) {
+            Node node = context.getBean(Node.class);
+            assertThat(Sum.add(node, "provided", 3)).isEqualTo(3);
+            for (String bean : List.of("lazySource", "providedSource")) {
+                assertThatThrownBy(() -> node.group(bean)).hasMessageContaining("no group");
+            }
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void machinesWithoutAMemberOrClientAreReported(CapturedOutput output) {
+        start(Machines.class, IN_MEMORY).close();
+        start(Machines.class, "--concordat.enabled=false").close();
+        assertThat(output).doesNotContain("no member is started");
+        start(Machines.class, "--concordat.directory=misplaced").close();
+        assertThat(output).contains("fromBean", "no member is started", "concordat.member.directory");
     }
 
     @Test
@@ -114,6 +150,35 @@ class ApplicationStartTest {
         @Bean
         HostedMachine fromBean(@Qualifier("injected") Sum sum) {
             return new HostedMachine("renamed", () -> sum);
+        }
+    }
+
+    static final class IndirectMachines {
+        @Bean
+        @Scope(proxyMode = ScopedProxyMode.TARGET_CLASS)
+        Sum scoped() {
+            return new Sum();
+        }
+
+        @Bean
+        Sum lazySource() {
+            return new Sum();
+        }
+
+        @Bean
+        HostedMachine fromLazy(@Lazy @Qualifier("lazySource") Sum sum) {
+            return new HostedMachine("lazy", () -> sum);
+        }
+
+        @Bean
+        @Scope("prototype")
+        Sum providedSource() {
+            return new Sum();
+        }
+
+        @Bean
+        HostedMachine fromProvider(@Qualifier("providedSource") ObjectProvider<Sum> sums) {
+            return new HostedMachine("provided", sums::getObject);
         }
     }
 

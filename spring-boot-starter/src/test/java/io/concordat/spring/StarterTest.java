@@ -126,6 +126,17 @@ class StarterTest {
     }
 
     @Test
+    void aLocationThatIsNoPathCreatesNoDirectory() {
+        for (String location : List.of("~/data", "file:./data", "classpath:data", "a\0b")) {
+            String member = "concordat.member.directory=" + location;
+            refused(member + " is no path", member, "concordat.member.mode=single");
+            String client = "concordat.client.file=" + location;
+            refused(client + " is no path", client);
+        }
+        assertThat(Path.of("~")).doesNotExist();
+    }
+
+    @Test
     void aWrongClientFileIsBlamedItself() throws Exception {
         init(1);
         Path missing = directory.resolve("typo/client.toml");

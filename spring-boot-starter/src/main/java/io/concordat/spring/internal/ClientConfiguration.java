@@ -29,8 +29,11 @@ public final class ClientConfiguration {
     ConcordatClient concordatClient(ClientProperties client, MemberProperties member, List<Node> unusedNodes) {
         String file = client.file();
         String clusterFile = client.clusterFile();
-        Path identity = file == null ? member.home().resolve("client.toml") : Path.of(file.strip());
-        Path cluster = clusterFile == null ? identity.resolveSibling("cluster.toml") : Path.of(clusterFile.strip());
+        Path identity =
+                file == null ? member.home().resolve("client.toml") : PropertyPaths.of("concordat.client.file", file);
+        Path cluster = clusterFile == null
+                ? identity.resolveSibling("cluster.toml")
+                : PropertyPaths.of("concordat.client.cluster-file", clusterFile);
         return ConcordatClient.connect(identity, cluster, Objects.requireNonNullElse(client.timeout(), TIMEOUT));
     }
 

@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.Advised;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** Turns the beans of an application into the groups of its member. */
@@ -25,11 +25,21 @@ final class MachineBeans {
             covered.add(machine.group());
             covered.addAll(List.of(beans.getDependenciesForBean(name)));
         });
-        machines.forEach((name, machine) -> {
-            if (!covered.contains(name)) {
-                builder.host(name, withoutProxy(machine));
+        machines.forEach((name, bean) -> {
+            if (covered.contains(name)) {
+                return;
+            }
+            StateMachine machine = withoutProxy(bean);
+            if (hosted.values().stream().noneMatch(each -> supplies(each, machine, beans.isPrototype(name)))) {
+                builder.host(name, machine);
             }
         });
+    }
+
+    /** Spring records no dependency on a bean that is looked up later, as through an {@code ObjectProvider}. */
+    private static boolean supplies(HostedMachine hosted, StateMachine bean, boolean prototype) {
+        StateMachine supplied = withoutProxy(hosted.machines().get());
+        return prototype ? bean.getClass().isInstance(supplied) : supplied == bean;
     }
 
     /**
@@ -37,8 +47,15 @@ final class MachineBeans {
      * command, also those of the log after a restart.
      */
     private static StateMachine withoutProxy(StateMachine machine) {
-        return AopProxyUtils.getSingletonTarget(machine) instanceof StateMachine target
-                ? withoutProxy(target)
-                : machine;
+        if (!(machine instanceof Advised proxy)) {
+            return machine;
+        }
+        Object target;
+        try {
+            target = proxy.getTargetSource().getTarget();
+        } catch (Exception e) {
+            throw new IllegalStateException("the proxy of a state machine has no target: " + e.getMessage(), e);
+        }
+        return target instanceof StateMachine inner ? withoutProxy(inner) : machine;
     }
 }

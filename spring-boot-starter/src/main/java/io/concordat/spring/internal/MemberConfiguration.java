@@ -5,12 +5,18 @@ import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
 import io.concordat.error.StartRefused;
+import io.concordat.remote.ConcordatClient;
 import io.concordat.spring.HostedMachine;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -53,6 +59,26 @@ public final class MemberConfiguration {
         }
         member.settingsByKey().forEach(builder::set);
         return builder.onFailure(breakLiveness(context)).start();
+    }
+
+    /** An application that only hosts machines would otherwise look healthy while the cluster lacks its member. */
+    @Bean
+    SmartInitializingSingleton concordatUnhostedMachines(ListableBeanFactory beans) {
+        return () -> {
+            List<String> machines = names(beans, HostedMachine.class, StateMachine.class);
+            if (!machines.isEmpty()
+                    && names(beans, Node.class, ConcordatClient.class).isEmpty()) {
+                LogFactory.getLog(MemberConfiguration.class)
+                        .warn("The beans " + machines + " are state machines, but no member is started. Set"
+                                + " concordat.member.directory, or concordat.enabled=false if that is intended.");
+            }
+        };
+    }
+
+    private static List<String> names(ListableBeanFactory beans, Class<?>... types) {
+        return Stream.of(types)
+                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+                .toList();
     }
 
     /** Only a restart repairs a failed node, and the liveness probe asks for one. */

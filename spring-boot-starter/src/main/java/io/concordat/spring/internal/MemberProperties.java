@@ -41,12 +41,11 @@ record MemberProperties(
         return name.replaceAll("[-._]", "");
     }
 
-    /** Bound as text: Spring would look for a relative {@link Path} on the class path and in the servlet context. */
     Path home() {
         if (directory == null || directory.isBlank()) {
             throw new IllegalArgumentException("concordat.member.directory is empty: name the directory of this member,"
                     + " such as DIR/node-1 after `concordat init DIR`");
         }
-        return Path.of(directory.strip());
+        return PropertyPaths.of("concordat.member.directory", directory);
     }
 }

@@ -20,8 +20,8 @@ final class StartFailureAnalyzer extends AbstractFailureAnalyzer<Exception> {
             return new FailureAnalysis(
                     "Concordat cannot start: " + refused.asIllegalArgument().getMessage(),
                     "Check the properties concordat.member.* and concordat.client.*, and that a member has a"
-                            + " HostedMachine bean for each group. Paths take no classpath:, file: or ~. Relative"
-                            + " paths begin at " + Path.of("").toAbsolutePath(),
+                            + " HostedMachine bean for each group. The name of a StateMachine bean is its group."
+                            + " Relative paths begin at " + Path.of("").toAbsolutePath(),
                     refused);
         }
         NoSuchBeanDefinitionException missing = findCause(failure, NoSuchBeanDefinitionException.class);
