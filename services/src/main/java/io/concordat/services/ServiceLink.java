@@ -55,9 +55,10 @@ public interface ServiceLink {
         if (kind == Services.ANSWERED) {
             return new Outcome.Reply(bytes.slice(1, bytes.length() - 1));
         }
-        String message = kind == Services.NO_SERVICE
+        // A typed machine answers a request that it cannot read with the same byte, and no text.
+        String message = kind == Services.NO_SERVICE && bytes.length() > 1
                 ? bytes.slice(1, bytes.length() - 1).toUtf8()
-                : "the group's state machine mounts no services";
+                : "the group's state machine mounts no services; they are usually in the group main";
         return new Outcome.Refused(ErrorCode.WRONG_CONFIGURATION.name(), message);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
+import io.concordat.api.Outcome;
 import io.concordat.api.Query;
 import io.concordat.api.ServiceProvider;
 import io.concordat.api.StateMachine;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ServicesTest {
@@ -109,6 +112,16 @@ class ServicesTest {
             assertThat(r.message()).contains("a, b, counter, other").contains("missing");
         });
         assertThat(missing.get("x").join()).isInstanceOf(CounterResult.Refused.class);
+    }
+
+    @Test
+    void aTypedMachineThatCannotReadTheRequestIsNamedAsTheCause() {
+        Function<Bytes, CompletableFuture<Outcome>> unreadable =
+                request -> CompletableFuture.completedFuture(new Outcome.Reply(Bytes.fromHex("01")));
+        CounterClient counters = CounterClient.mounted(ServiceLink.of(unreadable, unreadable));
+        assertThat(counters.add("x", 1).join())
+                .isInstanceOfSatisfying(CounterResult.Refused.class, r -> assertThat(r.message())
+                        .contains("mounts no services"));
     }
 
     @Test
