@@ -29,16 +29,19 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The concordat program. */
@@ -69,6 +72,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main implements Runnable {
     /** In the order of the help. */
     private static final Map<String, Class<?>> COMMANDS = commands();
+
+    private static final String SEPARATOR = "-- before the command, as in `concordat lock run NAME -- COMMAND`";
 
     private static final String TOUR =
             """
@@ -171,7 +176,26 @@ public final class Main implements Runnable {
             return failed(CommandFailed.of(e), parsed.originalArgs().toArray(String[]::new));
         });
         line.setParameterExceptionHandler(Main::misused);
+        line.setExecutionStrategy(Main::execute);
         return line;
+    }
+
+    /** {@code lock} has arguments and subcommands. Picocli would drop the arguments that precede a subcommand. */
+    private static int execute(ParseResult parsed) {
+        ParseResult command = parsed.subcommand();
+        if (command == null || !command.hasSubcommand() || command.matchedArgs().isEmpty()) {
+            return new CommandLine.RunLast().execute(parsed);
+        }
+        List<String> args = new ArrayList<>(parsed.originalArgs());
+        String subcommand = command.subcommand().commandSpec().name();
+        if (!command.matchedPositionals().isEmpty()) {
+            return failed(
+                    CommandFailed.usage("a name precedes the subcommand '" + subcommand + "'", SEPARATOR),
+                    args.toArray(String[]::new));
+        }
+        args.remove(subcommand);
+        args.add(args.indexOf(command.commandSpec().name()) + 1, subcommand);
+        return run(args.toArray(String[]::new));
     }
 
     private static String text(String argument) {
@@ -228,8 +252,25 @@ public final class Main implements Runnable {
             if (!near.isEmpty()) {
                 expected = "perhaps " + near.get(0);
             }
+            if (lacksSeparator(e.getCommandLine(), args)) {
+                expected = SEPARATOR;
+            }
         }
         return failed(CommandFailed.usage(String.valueOf(e.getMessage()).replace('\n', ' '), expected), args);
+    }
+
+    /** Without it, the words of the command that {@code lock} is to start are read as options and subcommands. */
+    private static boolean lacksSeparator(CommandLine at, String[] args) {
+        return !Arrays.asList(args).contains("--") && (lockWords(at) > 1 || lockWords(at.getParent()) > 0);
+    }
+
+    private static int lockWords(@Nullable CommandLine command) {
+        return command == null
+                ? 0
+                : command.getCommandSpec().positionalParameters().stream()
+                        .filter(parameter -> parameter.paramLabel().contains(" -- "))
+                        .mapToInt(parameter -> parameter.originalStringValues().size())
+                        .sum();
     }
 
     private static int failed(CommandFailed failure, String[] args) {

@@ -40,7 +40,7 @@ final class ProcessTree implements AutoCloseable {
     ProcessTree(List<Bytes> words, Map<String, String> variables) throws IOException {
         List<Bytes> all = new ArrayList<>(words);
         if (grouped) {
-            all.add(0, Bytes.utf8(SETSID.get(0)));
+            all.addAll(0, List.of(Bytes.utf8(SETSID.get(0)), Bytes.utf8("--")));
         }
         Map<String, String> marked = new TreeMap<>(variables);
         // Under two locks a command has both marks.

@@ -187,6 +187,25 @@ class LockCommandsTest {
         assertThat(cluster.json("lock info job").object()).containsEntry("holders", List.of());
     }
 
+    @Test
+    void optionsBeforeTheSubcommandCount() {
+        acquired("early --ttl 60s");
+        String at = cluster.directory().toString();
+        Ran.concordat("lock", "--cluster", at, "--wait", "0s", "-E", "77", "run", "early", "--", "true")
+                .exits(77);
+        assertThat(Ran.concordat("lock", "--cluster", at, "ls").exits(0).out()).contains("early");
+        assertThat(Ran.concordat("lock", "-h", "ls").exits(0).out()).contains("Usage: concordat lock ls");
+    }
+
+    @Test
+    void aForgottenSeparatorIsNamed() {
+        String hint = "-- before the command";
+        for (String line : List.of("lock run job ls -l", "lock job du -s", "lock job ls -l", "lock job ls")) {
+            assertThat(cluster.text(line).exits(2).err()).contains(hint);
+        }
+        assertThat(cluster.text("lock run job --wiat 1s -- ls").exits(2).err()).doesNotContain(hint);
+    }
+
     private static int ran(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(2, List.of("--cluster", cluster.directory().toString()));

@@ -108,6 +108,23 @@ class OrdinaryHostTest {
                 .containsExactlyInAnyOrder("a.b=ü", "LC_ALL=C", "CONCORDAT_LOCK=env");
     }
 
+    /** A JVM raises its limit of open files, and its own files take the place of closed streams. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theCommandInheritsNeitherFilesNorLimitsOfTheJvm() throws Exception {
+        String job = "-- sh -c 'echo $(ulimit -Sn) $(readlink /proc/$$/fd/[012]) | tee inherited'";
+        shell.run("ulimit -Sn 512; " + PROGRAM + " lock closed --ttl 60s" + OPTIONS + job + " <&- >&- 2>&-")
+                .exits(0);
+        assertThat(home.resolve("inherited")).hasContent("512 /dev/null /dev/null /dev/null");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aCommandThatLooksLikeAnOptionIsNotFound() throws Exception {
+        shell.run("setsid -w " + PROGRAM + " lock dash --ttl 60s" + OPTIONS + "-- --wait true")
+                .exits(127);
+    }
+
     /** The pipe ends only when the last process that has it open has ended. */
     @Test
     @EnabledOnOs(OS.LINUX)
