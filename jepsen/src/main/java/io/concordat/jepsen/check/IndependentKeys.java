@@ -2,6 +2,7 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -60,7 +61,14 @@ final class IndependentKeys {
 
     /** Null when the call is not a pair. */
     static @Nullable Object key(Operation o) {
-        return isPair(o.argument()) ? o.element(o.argument(), 0) : null;
+        return isPair(paired(o, o.argument())) ? o.element(o.argument(), 0) : null;
+    }
+
+    /** Some clients write a cas as {@code [key old new]}. */
+    private static @Nullable Object paired(Operation o, @Nullable Object value) {
+        return o.f().equals("cas") && value instanceof List<?> flat && flat.size() == 3
+                ? Arrays.asList(flat.get(0), flat.subList(1, 3))
+                : value;
     }
 
     static Operation split(Operation o) {
@@ -69,15 +77,15 @@ final class IndependentKeys {
             throw o.malformed("[key value] in every call, or --independent no");
         }
         // Some clients return the bare value.
-        Object result = o.result();
-        if (isPair(result) && !(o.f().equals("cas") && Objects.equals(result, o.element(o.argument(), 1)))) {
+        Object value = o.element(paired(o, o.argument()), 1);
+        Object result = isPair(o.argument()) ? o.result() : paired(o, o.result());
+        if (isPair(result) && !(o.f().equals("cas") && Objects.equals(result, value))) {
             if (!answersWithKey(o)) {
                 throw o.malformed("the key of the call in the result");
             }
             result = o.element(result, 1);
         }
         Object object = o.key() == null || o.key().equals(key) ? key : List.of(o.key(), key);
-        return new Operation(
-                o.id(), o.process(), o.f(), object, o.element(o.argument(), 1), result, o.completed(), o.interval());
+        return new Operation(o.id(), o.process(), o.f(), object, value, result, o.completed(), o.interval());
     }
 }

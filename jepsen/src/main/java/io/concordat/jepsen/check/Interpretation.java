@@ -220,6 +220,9 @@ public final class Interpretation {
         if (valuesInResults) {
             notes.add("written values were taken from the results, as in Knossos: no read returns one from a call");
         }
+        if (verdict == Validity.INVALID && model instanceof Register) {
+            notes.addAll(RecordingMistakes.in(history.operations(), failed(), model.initial(), valuesInResults));
+        }
         if (TimeOrder.contradicts(history)) {
             notes.add("the verdict follows the order of the file, which contradicts :time;"
                     + " if the times are from one clock, sort the events by them");
@@ -234,6 +237,14 @@ public final class Interpretation {
             }
         });
         return List.copyOf(notes);
+    }
+
+    /** Only their calls are known. */
+    private List<Operation> failed() {
+        return choices.recording.failed().stream()
+                .filter(o -> !independent || IndependentKeys.key(o) != null)
+                .map(o -> independent ? IndependentKeys.split(o) : o)
+                .toList();
     }
 
     private static Validity judgeAlternative(Builder other, SearchBudget budget) {

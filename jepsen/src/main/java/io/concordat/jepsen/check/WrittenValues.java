@@ -45,7 +45,8 @@ final class WrittenValues {
                 && !Objects.equals(o.argument(), o.result());
     }
 
-    private static @Nullable Object written(Operation o, @Nullable Object value) {
+    /** What an update stores, by its call or its result; null for a read. */
+    static @Nullable Object written(Operation o, @Nullable Object value) {
         return switch (o.f()) {
             case "write" -> value;
             case "cas" -> value instanceof List<?> change && change.size() == 2 ? change.get(1) : null;

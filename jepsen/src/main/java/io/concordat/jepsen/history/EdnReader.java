@@ -215,16 +215,24 @@ public final class EdnReader {
         Map<@Nullable Object, @Nullable Object> found = new LinkedHashMap<>();
         while (peekPast() != '}') {
             Object key = readLeniently();
-            if (!namespace.isEmpty()
-                    && key instanceof Keyword keyword
-                    && !keyword.name().contains("/")) {
-                key = Keyword.of(namespace + "/" + keyword.name());
-                bytes += 2L * namespace.length();
+            if (!namespace.isEmpty() && key instanceof Keyword keyword) {
+                key = Keyword.of(qualified(namespace, keyword.name()));
+            } else if (!namespace.isEmpty() && key instanceof Symbol symbol) {
+                key = new Symbol(qualified(namespace, symbol.name()));
             }
             found.put(key, peekPast() == '}' ? flawed("a value for every key of a map", "}") : readLeniently());
         }
         next();
         return Collections.unmodifiableMap(found);
+    }
+
+    /** The namespace "_" stands for none. */
+    private String qualified(String namespace, String name) {
+        bytes += 2L * namespace.length();
+        if (name.startsWith("_/")) {
+            return name.substring(2);
+        }
+        return name.contains("/") ? name : namespace + "/" + name;
     }
 
     /** What follows a {@code #}. */
@@ -349,8 +357,8 @@ public final class EdnReader {
         String name = token();
         return switch (name) {
             case "nil" -> null;
-            case "true" -> Boolean.TRUE;
-            case "false" -> Boolean.FALSE;
+            case "true" -> true;
+            case "false" -> false;
             case "..." -> flawed("a value that is printed in full", name);
             default -> new Symbol(name);
         };

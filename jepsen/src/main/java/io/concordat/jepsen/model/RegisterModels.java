@@ -101,6 +101,13 @@ public final class RegisterModels {
         }
 
         @Override
+        public void examine(Operation operation) {
+            for (Object part : parts(operation)) {
+                boolean unused = writes(operation, part);
+            }
+        }
+
+        @Override
         public boolean readOnly(Operation operation) {
             return parts(operation).stream().noneMatch(part -> writes(operation, part));
         }

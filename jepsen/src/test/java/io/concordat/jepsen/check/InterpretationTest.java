@@ -50,6 +50,10 @@ class InterpretationTest {
             multi-register | true  | INVALID | read; [7 [[:r :y nil]]]; [7 [[:r :y 0]]]
             cas-register   | true  | VALID   | cas; [1 [nil 2]] :key 1; [1 [nil 2]] / read; [1 nil] :key 1; [1 2]
             cas-register   | false | VALID   | cas; [0 1] :key 0; [0 1]
+            cas-register   | true  | VALID   | write; [7 1]; [7 1] / cas; [7 1 2]; [7 1 2] / read; [7 nil]; [7 2]
+            cas-register   | true  | INVALID | write; [7 1]; [7 1] / cas; [7 1 2]; [7 1 2] / read; [7 nil]; [7 1]
+            cas-register   | true  | INVALID | write; [7 1]; [7 1] / cas; [8 1 2]; [8 1 2] / read; [7 nil]; [7 1]
+            cas-register   | true  | VALID   | cas; [7 nil 2]; [7 nil 2] / cas; [7 1 3]; fail / read; [7 nil]; [7 2]
             kv             | false | VALID   | put; 1; 1 / get; nil; 1
             kv             | false | INVALID | put; 1; 1 / get; nil; 2
             mutex          | true  | VALID   | acquire; [0 nil]; [0 nil] / acquire; [1 nil]; [1 nil]
@@ -85,9 +89,63 @@ class InterpretationTest {
             owner-mutex    | acquire; [0 1]; [0 1] / acquire; [1 1]; [1 1] | --independent no the history is invalid
             register       | write; 1; {1 7} / read; nil; {1 7}            | taken from the results
             register       | read; nil; fail                               | no operation succeeded
+            register       | write; 1; 1 / write; 2; fail / read; nil; 2   | only operations that ended with :fail
+            register       | write; [7 1]; [7 1] / write; [8 2]; [8 2] / read; 7; [7 1] | as 7, is not taken for a key
             """)
     void aNoteNamesWhatTheVerdictDependsOn(String model, String operations, String note) throws IOException {
         assertThat(notes(history(model, operations))).singleElement().asString().contains(note);
+    }
+
+    @Test
+    void aFailedUpdateIsNamedOnlyIfNothingElseExplainsTheRead() throws IOException {
+        String first = "write; [7 1]; [7 1] / write; [8 2]; [8 2] / ";
+        String read = " / read; [7 nil]; [7 2]";
+        assertThat(notes(history("cas-register", first + "cas; [7 [1 2]]; fail" + read)))
+                .singleElement()
+                .asString()
+                .contains("read of 7 -> 2", ":info");
+        assertThat(notes(history("cas-register", first + "write; [8 2]; fail" + read)))
+                .isEmpty();
+        assertThat(notes(history("cas-register", "write; [7 2]; [7 2] / " + first + "write; [7 2]; fail" + read)))
+                .isEmpty();
+    }
+
+    @Test
+    void aNoteSaysThatAWriteWithoutAnswerLacksTheVersionOfItsResult() throws IOException {
+        String text =
+                """
+                0 :invoke :write 1
+                0 :ok :write {1 7}
+                0 :invoke :read nil
+                0 :ok :read {1 7}
+                1 :invoke :write 2
+                1 :info :write 2
+                0 :invoke :read nil
+                0 :ok :read {2 8}
+                """;
+        assertThat(notes(Interpretation.builder(HistoryFile.load(new StringReader(text)), "register")))
+                .anyMatch(note -> note.contains("an update without an answer"));
+    }
+
+    @Test
+    void transactionsOnListsAreRefusedEvenIfTheFirstOnlyReads() {
+        String operations = "txn; [[:r 1 nil]]; [[:r 1 []]] / txn; [[:append 1 1]]; [[:append 1 1]]";
+        assertThatThrownBy(() -> history("multi-register", operations).build().judge(budget()))
+                .hasMessageContaining("[:read k v] or [:write k v]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            VALID   | #:a{b 1 :_/c 2 _/d 3 e/f 4} | {a/b 1 :c 2 d 3 e/f 4}
+            INVALID | #:a{b 1}                    | #:z{b 1}
+            """)
+    void theNamespaceOfAMapAppliesToSymbolsToo(Validity verdict, String written, String read) throws IOException {
+        String operations = "write; " + written + "; nil / read; nil; " + read;
+        assertThat(history("register", operations).build().judge(budget()).validity())
+                .isEqualTo(verdict);
     }
 
     @ParameterizedTest

@@ -1,0 +1,59 @@
+package io.concordat.jepsen.check;
+
+import io.concordat.jepsen.history.Edn;
+import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.internal.Printable;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the mistakes of a test's client that make the history of a correct register invalid. */
+final class RecordingMistakes {
+    private RecordingMistakes() {}
+
+    private record Stored(@Nullable Object key, @Nullable Object value) {
+        static Stored by(Operation update) {
+            return new Stored(update.key(), WrittenValues.written(update, update.argument()));
+        }
+    }
+
+    /** One note for each kind of mistake. */
+    static List<String> in(
+            List<Operation> operations, List<Operation> failed, Object initial, boolean valuesInResults) {
+        List<String> notes = new ArrayList<>();
+        readOfFailedUpdate(operations, failed, initial)
+                .ifPresent(read -> notes.add("only operations that ended with :fail wrote the value of "
+                        + Printable.excerpt(read.describe()) + "; after a timeout a client must record :info"));
+        operations.stream()
+                .filter(o -> isRead(o) && o.key() == null && o.argument() != null)
+                .filter(o -> !Objects.equals(o.argument(), o.result()))
+                .findFirst()
+                .ifPresent(read -> notes.add("the value in the call of a read, such as "
+                        + Printable.excerpt(Edn.write(read.argument()))
+                        + ", is not taken for a key; for several registers, call reads with [key nil]"));
+        if (valuesInResults && operations.stream().anyMatch(o -> !o.completed() && !o.f().equals("read"))) {
+            notes.add("an update without an answer stores the value of its call, which no read returns;"
+                    + " leave what the server adds out of the results");
+        }
+        return notes;
+    }
+
+    private static Optional<Operation> readOfFailedUpdate(
+            List<Operation> operations, List<Operation> failed, Object initial) {
+        Set<Stored> refused = new HashSet<>();
+        failed.forEach(o -> refused.add(Stored.by(o)));
+        operations.forEach(o -> refused.remove(Stored.by(o)));
+        return operations.stream()
+                .filter(o -> isRead(o) && !initial.equals(o.result()))
+                .filter(o -> refused.contains(new Stored(o.key(), o.result())))
+                .findFirst();
+    }
+
+    private static boolean isRead(Operation o) {
+        return o.f().equals("read") && o.result() != null;
+    }
+}
