@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Budget {
     private final @Nullable Budget whole;
-    private final long most;
+    private final AtomicLong most;
     private final AtomicLong taken = new AtomicLong();
 
     /** {@code most}: in bytes or another unit. */
     public Budget(long most) {
-        this(null, most);
+        this(null, new AtomicLong(most));
     }
 
-    private Budget(@Nullable Budget whole, long most) {
+    private Budget(@Nullable Budget whole, AtomicLong most) {
         this.whole = whole;
         this.most = most;
     }
@@ -30,13 +30,18 @@ public final class Budget {
         return new Budget(this, most);
     }
 
+    /** Changes the bound of the whole and of all its parts. What is taken stays taken. */
+    public void resize(long bound) {
+        most.set(bound);
+    }
+
     /** Takes {@code amount}, or returns false and takes nothing. */
     public boolean take(long amount) {
         long held = 0;
         for (Budget level = this; level != null; level = level.whole) {
             held += level.taken.addAndGet(amount);
         }
-        if (held > most) {
+        if (held > most.get()) {
             giveBack(amount);
             return false;
         }
@@ -62,7 +67,7 @@ public final class Budget {
         for (Budget level = this; level != null; level = level.whole) {
             held += level.taken.get();
         }
-        return most - held;
+        return most.get() - held;
     }
 
     public long taken() {

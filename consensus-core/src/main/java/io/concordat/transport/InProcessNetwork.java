@@ -1,6 +1,8 @@
 package io.concordat.transport;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
@@ -27,8 +29,11 @@ import org.jspecify.annotations.Nullable;
  * users' unit tests. Each frame is delivered on its receiver's loop. Thread-safe.
  */
 public final class InProcessNetwork {
+    private static final String NOT_ENROLLED = "this key is not enrolled";
+
     private final Map<Integer, NodeTransport> nodes = new TreeMap<>();
     private final int bound;
+    private volatile @Nullable Configuration followed;
 
     /** {@code bound}: bytes in flight per connection and lane. */
     public InProcessNetwork(int bound) {
@@ -43,6 +48,27 @@ public final class InProcessNetwork {
     /** Returns a dialer for a client with this key. Callbacks run on {@code loop}. */
     public ClientDialer dialer(Bytes clientKey, boolean admin, Loop loop) {
         return new Dialer(clientKey, admin, loop);
+    }
+
+    /**
+     * From now on admits only the clients of this configuration, in their roles, and closes the connections of others.
+     * Ignores epoch 0, in which every client is admitted, and epochs before the last one given. Nodes need no notice:
+     * any number may start and stop at any time.
+     */
+    public void follow(Configuration configuration) {
+        List<NodeTransport> running;
+        synchronized (this) {
+            Configuration before = followed;
+            if (configuration.epoch() <= (before == null ? 0 : before.epoch())) {
+                return;
+            }
+            followed = configuration;
+            running = List.copyOf(nodes.values());
+        }
+        running.stream()
+                .flatMap(node -> node.connections().stream())
+                .filter(connection -> !connection.dialer.enrolled())
+                .forEach(connection -> connection.close(ErrorCode.WRONG_IDENTITY, NOT_ENROLLED));
     }
 
     private synchronized @Nullable NodeTransport node(int number) {
@@ -115,9 +141,13 @@ public final class InProcessNetwork {
             open.forEach(connection -> connection.close("the node stops"));
         }
 
-        /** Returns null if the node has stopped. */
+        synchronized List<ClientPipes> connections() {
+            return List.copyOf(clientConnections);
+        }
+
+        /** Returns null if the node has stopped or the key is not enrolled. */
         synchronized @Nullable ClientPipes accept(Dialer dialer, ClientDialer.Listener listener) {
-            if (clients == null) {
+            if (clients == null || !dialer.enrolled()) {
                 return null;
             }
             ClientPipes connection = new ClientPipes(this, clients, dialer, listener);
@@ -279,7 +309,7 @@ public final class InProcessNetwork {
 
         @Override
         public boolean admin() {
-            return dialer.admin;
+            return dialer.admin();
         }
 
         @Override
@@ -301,6 +331,10 @@ public final class InProcessNetwork {
 
         @Override
         public void close(String reason) {
+            close(ErrorCode.CONNECTION_LOST, reason);
+        }
+
+        void close(ErrorCode code, String reason) {
             if (closed.compareAndSet(false, true)) {
                 toNode.close();
                 node.remove(this);
@@ -308,7 +342,7 @@ public final class InProcessNetwork {
                 node.loop.execute(() -> receiver.closed(this));
                 dialer.loop.execute(() -> {
                     toClient.close();
-                    listener.closed("CONNECTION_LOST", reason);
+                    listener.closed(code.name(), reason);
                 });
             }
         }
@@ -326,12 +360,28 @@ public final class InProcessNetwork {
             this.loop = loop;
         }
 
+        boolean enrolled() {
+            Configuration now = followed;
+            return now == null
+                    || now.clients().stream().anyMatch(client -> client.key().equals(clientKey));
+        }
+
+        boolean admin() {
+            Configuration now = followed;
+            return now == null
+                    ? admin
+                    : now.clients().stream()
+                            .anyMatch(client -> client.admin() && client.key().equals(clientKey));
+        }
+
         @Override
         public void dial(int node, Listener listener) {
             loop.execute(() -> {
                 NodeTransport target = node(node);
                 ClientPipes connection = target == null ? null : target.accept(this, listener);
-                if (connection == null) {
+                if (connection == null && !enrolled()) {
+                    listener.closed(ErrorCode.WRONG_IDENTITY.name(), NOT_ENROLLED);
+                } else if (connection == null) {
                     listener.closed("CONNECTION_LOST", "node " + node + " does not run in this process");
                 } else {
                     open.add(connection);

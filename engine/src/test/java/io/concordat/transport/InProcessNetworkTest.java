@@ -3,6 +3,11 @@ package io.concordat.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.Roster;
+import io.concordat.config.Settings;
 import io.concordat.engine.conformance.DrivenLoop;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
@@ -13,6 +18,7 @@ import io.concordat.transport.Transport.PeerHello.SignedStart;
 import io.concordat.transport.Transport.PeerReceiver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The network within a process keeps the promises of the one outside. */
@@ -172,6 +178,31 @@ class InProcessNetworkTest {
         }
         loop.runAll();
         assertThat(client.received).endsWith("closed CONNECTION_LOST");
+    }
+
+    @Test
+    void nodesAndClientKeysComeAndGoWhileItRuns() {
+        start();
+        Bytes revoked = Bytes.utf8("r".repeat(32));
+        Bytes promoted = Bytes.utf8("p".repeat(32));
+        Recorder client = new Recorder("9");
+        network.dialer(revoked, true, loop).dial(1, client);
+        network.dialer(promoted, false, loop).dial(2, new Recorder("8"));
+        Recorder three = new Recorder("3");
+        network.transport(3, loop).start(three, three);
+        loop.runAll();
+        assertThat(three.received).containsExactlyInAnyOrder("connected 1 1", "connected 2 2");
+        assertThat(two.client.admin()).isFalse();
+
+        Roster roster = new Roster("raft", List.of(new ClusterMember(1, Bytes.wrap(new byte[32]), true, "", 0, 0, "")));
+        network.follow(Configuration.first(
+                        roster, List.of(new EnrolledClient("", promoted, true)), List.of(), Settings.of(Map.of()), 2)
+                .next());
+        network.dialer(revoked, true, loop).dial(3, client);
+        loop.runAll();
+        assertThat(client.received).containsExactly("opened", "closed WRONG_IDENTITY", "closed WRONG_IDENTITY");
+        assertThat(two.client.admin()).isTrue();
+        assertThat(two.received).doesNotContain("client gone");
     }
 
     private static Frame frame(String text) {

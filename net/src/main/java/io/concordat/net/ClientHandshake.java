@@ -16,7 +16,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +36,17 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
 
     /** Connects to {@code target}. Under TLS the node there must prove the key enrolled for its number. */
     void dial(IoLoops loops, ChannelGroup channels, InetSocketAddress target) {
-        Bytes pinned = endpoint.security().trust().members().get(ours.toNode());
+        Enrolment enrolment = endpoint.enrolment();
+        Set<Bytes> pinned = endpoint.self() == 0 ? enrolment.newestKey(ours.toNode()) : enrolment.keys(ours.toNode());
         var bootstrap = loops.client().handler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 channels.add(channel);
-                endpoint.dial(channel, pinned, ClientHandshake.this);
+                if (ours.role() == ConnectionRole.EPOCHS) {
+                    endpoint.dialAnyKey(channel, ClientHandshake.this);
+                } else {
+                    endpoint.dial(channel, pinned, ClientHandshake.this);
+                }
             }
         });
         loops.connect(bootstrap, target, cause -> refuse(explain(cause)));
@@ -77,25 +82,37 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
             return;
         }
         if (frame.kind() == Frame.Kind.REJECT) {
-            fail(ctx, RejectReason.decode(frame.header()));
+            RejectReason refusal = RejectReason.decode(frame.header());
+            // After epoch 0, only an old release compares configurations.
+            boolean old = refusal.code() == ErrorCode.WRONG_CONFIGURATION && ours.epoch() > 0;
+            fail(ctx, old ? OldReleases.node(ours.toNode(), ours.epoch()) : refusal);
             return;
         }
         Hello theirs = Hello.decode(frame);
-        RejectReason refusal = theirs.mismatch(endpoint.cluster(), configurationToDemand(theirs));
-        if (refusal == null && (theirs.role() != ConnectionRole.PEER || theirs.node() != ours.toNode())) {
-            refusal = new RejectReason(
-                    ErrorCode.WRONG_IDENTITY,
-                    "node " + ours.toNode() + " was dialled, node " + theirs.node() + " answered");
-        }
-        if (refusal == null && (theirs.toNode() != ours.node() || theirs.lane() != laneToDemand())) {
-            refusal = new RejectReason(ErrorCode.MALFORMED, "the hello answers another one");
-        }
+        RejectReason refusal = check(theirs);
         if (refusal != null) {
             fail(ctx, refusal);
             return;
         }
         decide();
         result.accepted(ctx, this, theirs);
+    }
+
+    private @Nullable RejectReason check(Hello theirs) {
+        RejectReason another = new RejectReason(ErrorCode.MALFORMED, "the hello answers another one");
+        if (ours.role() == ConnectionRole.EPOCHS) {
+            return theirs.role() == ConnectionRole.EPOCHS ? theirs.foreign(endpoint.cluster()) : another;
+        }
+        RejectReason mismatch = endpoint.mismatch(theirs);
+        if (mismatch != null) {
+            return mismatch;
+        }
+        if (theirs.role() != ConnectionRole.PEER || theirs.node() != ours.toNode()) {
+            return new RejectReason(
+                    ErrorCode.WRONG_IDENTITY,
+                    "node " + ours.toNode() + " was dialled, node " + theirs.node() + " answered");
+        }
+        return theirs.toNode() == ours.node() && theirs.lane() == laneToDemand() ? null : another;
     }
 
     @Override
@@ -139,13 +156,6 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         if (timeout != null) {
             timeout.cancel(false);
         }
-    }
-
-    /** A client without a configuration accepts that of the node. */
-    private SortedMap<String, String> configurationToDemand(Hello theirs) {
-        boolean unknown =
-                ours.role() != ConnectionRole.PEER && endpoint.configuration().isEmpty();
-        return unknown ? theirs.configuration() : endpoint.configurationLike(theirs.configuration());
     }
 
     private @Nullable Lane laneToDemand() {

@@ -58,35 +58,66 @@ final class ClientPort implements PortRole {
     }
 
     @Override
+    public boolean forNodes() {
+        return false;
+    }
+
+    @Override
     public boolean enrolled(Bytes key) {
-        return endpoint.security().trust().client(key);
+        return endpoint.enrolment().client(key);
     }
 
     @Override
     public @Nullable RejectReason admit(ChannelHandlerContext ctx, ServerHandshake handshake, Hello theirs, Bytes key) {
-        boolean tls = endpoint.security().tls();
-        boolean admin = tls ? endpoint.security().trust().admin(key) : theirs.role() == ConnectionRole.ADMIN;
         if (theirs.role() == ConnectionRole.PEER || key.length() != 32) {
             return new RejectReason(ErrorCode.WRONG_IDENTITY, "this port is for clients with an Ed25519 key");
         }
-        if (theirs.role() == ConnectionRole.ADMIN && !admin) {
+        Hello answer = endpoint.hello(ConnectionRole.PEER, 0, Lane.CONTROL, 0, Hello.NO_FACTS);
+        // Later, a key that is no longer an administrator's stays a client's, whatever its file says.
+        if (answer.epoch() == 0 && theirs.role() == ConnectionRole.ADMIN && !admin(theirs, key)) {
             return new RejectReason(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's");
         }
         ClientChannel client;
         synchronized (this) {
+            // Under the lock, so that review() sees every connection that an earlier epoch has admitted.
+            RejectReason refusal = refusal(theirs, key);
+            if (refusal != null) {
+                return refusal;
+            }
             String reached = reachedLimit(key);
             if (reached != null) {
                 return new RejectReason(ErrorCode.BUSY, "no more connections: " + reached);
             }
-            client = enter(ctx, key, admin);
+            client = enter(ctx, key, theirs);
         }
-        Endpoint.establish(ctx, handshake, endpoint.limits().clientFrameBytes(), client);
-        Endpoint.write(
-                ctx.channel(),
-                endpoint.hello(ConnectionRole.PEER, 0, Lane.CONTROL, 0, Hello.NO_FACTS)
-                        .toFrame());
+        Endpoint.establish(ctx, handshake, () -> endpoint.limits().clientFrameBytes(), client);
+        // An old client demands its own configuration.
+        boolean echo = answer.epoch() > 0 && !theirs.followsEpochs();
+        Endpoint.write(ctx.channel(), (echo ? answer.withConfiguration(theirs.configuration()) : answer).toFrame());
         receiver.opened(client);
         return null;
+    }
+
+    private boolean admin(Hello theirs, Bytes key) {
+        return endpoint.tls() ? endpoint.enrolment().admin(key) : theirs.role() == ConnectionRole.ADMIN;
+    }
+
+    private @Nullable RejectReason refusal(Hello theirs, Bytes key) {
+        return endpoint.tls() && !enrolled(key)
+                ? ServerHandshake.NOT_ENROLLED
+                : Endpoint.tooOld(theirs, endpoint.enrolment());
+    }
+
+    /** Applies a new epoch: its limits, and its keys to the open connections. */
+    synchronized void review() {
+        outbound.resize(endpoint.limits().outboundBytes());
+        receiving.resize(endpoint.limits().receivingBytes());
+        for (ClientChannel client : clients) {
+            RejectReason refusal = refusal(client.hello, client.key);
+            if (refusal != null) {
+                client.dismiss(refusal);
+            }
+        }
     }
 
     ClientReceiver receiver() {
@@ -126,13 +157,13 @@ final class ClientPort implements PortRole {
                 : "the node has reached limits.connections = " + clients.size();
     }
 
-    private synchronized ClientChannel enter(ChannelHandlerContext ctx, Bytes key, boolean admin) {
+    private synchronized ClientChannel enter(ChannelHandlerContext ctx, Bytes key, Hello theirs) {
         KeyUsage of = keys.getOrDefault(key, new KeyUsage(outbound.part(), receiving.part()));
 
         of.connections++;
         keys.put(key, of);
         ctx.pipeline().get(FrameDecoder.class).account(of.receiving.part());
-        ClientChannel client = new ClientChannel(this, ctx.channel(), key, admin, of.outbound.part());
+        ClientChannel client = new ClientChannel(this, ctx.channel(), key, theirs, of.outbound.part());
         clients.add(client);
         return client;
     }
@@ -156,21 +187,19 @@ final class ClientPort implements PortRole {
         private final ClientPort port;
         private final Channel channel;
         private final Bytes key;
-        private final boolean admin;
+        private final Hello hello;
         private final OutboundQueue outbound;
-        private final int longest;
         private final WireCounters counters;
         private volatile boolean closing;
         private boolean reported;
 
-        ClientChannel(ClientPort port, Channel channel, Bytes key, boolean admin, Budget part) {
+        ClientChannel(ClientPort port, Channel channel, Bytes key, Hello hello, Budget part) {
             Endpoint endpoint = port.endpoint;
             this.port = port;
             this.channel = channel;
             this.key = key;
-            this.admin = admin;
-            this.outbound = new OutboundQueue(channel, endpoint.limits().connectionOutboundBytes(), part);
-            this.longest = endpoint.limits().peerFrameBytes();
+            this.hello = hello;
+            this.outbound = new OutboundQueue(channel, () -> endpoint.limits().connectionOutboundBytes(), part);
             this.counters = endpoint.counters();
         }
 
@@ -181,12 +210,12 @@ final class ClientPort implements PortRole {
 
         @Override
         public boolean admin() {
-            return admin;
+            return port.admin(hello, key);
         }
 
         @Override
         public void send(Frame frame) {
-            if (frame.length() > longest) {
+            if (frame.length() > port.endpoint.limits().peerFrameBytes()) {
                 close("a " + frame.kind() + " of " + frame.length() + " bytes is longer than a client accepts");
             } else if (!closing && !outbound.offer(frame)) {
                 cutOff(counters.slowReaders, "it does not read its replies");
@@ -201,6 +230,15 @@ final class ClientPort implements PortRole {
                 LOG.info("closed the connection of client {}: {}", channel.remoteAddress(), reason);
             }
             channel.close();
+        }
+
+        /** Takes no further request, sends the reason and closes, also if the client does not read. Any thread. */
+        void dismiss(RejectReason refusal) {
+            closing = true;
+            channel.eventLoop().execute(() -> {
+                Endpoint.write(channel, refusal.toFrame());
+                close(refusal.message());
+            });
         }
 
         /** Closes the connection if neither side has made progress for {@code nanos}. Any thread. */

@@ -1,10 +1,12 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.net.FrameCodec.FrameDecoder;
 import io.concordat.net.FrameCodec.FrameEncoder;
 import io.concordat.net.Hello.ConnectionRole;
+import io.concordat.net.Hello.RejectReason;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
@@ -16,10 +18,12 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  * What all connections of a transport share: identity, trusted keys and limits.
  *
  * @param self our node number, 0 for a client
+ * @param configuration of epoch 0
  */
 record Endpoint(
         int self,
         Bytes cluster,
         SortedMap<String, String> configuration,
-        Security security,
-        Limits limits,
+        CurrentEpoch current,
         WireCounters counters,
         SettingValues values) {
     /** From the connection's first byte, TLS included, to the other side's hello. */
@@ -42,8 +46,46 @@ record Endpoint(
 
     private static final int CLIENT_TRUSTED_BYTES = 64 << 10;
 
+    Limits limits() {
+        return current.limits();
+    }
+
+    Enrolment enrolment() {
+        return current.enrolment();
+    }
+
+    boolean tls() {
+        return current.tls();
+    }
+
+    /** Why the other side cannot work with this one, whatever its key; null if it can. */
+    @Nullable
+    RejectReason mismatch(Hello theirs) {
+        Enrolment enrolment = enrolment();
+        EpochHistory history = enrolment.history();
+        if (history == null || (history.epoch() == 0 && theirs.epoch() == 0)) {
+            // A client without a configuration accepts that of the node.
+            boolean unknown = self == 0 && configuration.isEmpty();
+            return theirs.mismatch(
+                    cluster, unknown ? theirs.configuration() : configurationLike(theirs.configuration()));
+        }
+        RejectReason foreign = theirs.foreign(cluster);
+        return foreign == null ? tooOld(theirs, enrolment) : foreign;
+    }
+
+    /** Why the other side's release cannot take part in the newest epoch; null if it can. */
+    static @Nullable RejectReason tooOld(Hello theirs, Enrolment enrolment) {
+        EpochHistory history = enrolment.history();
+        if (theirs.followsEpochs() || history == null || history.epoch() == 0) {
+            return null;
+        }
+        return theirs.role() == ConnectionRole.PEER
+                ? OldReleases.node(theirs.node(), history.epoch())
+                : OldReleases.client(theirs.configuration(), history.roster(), history.epoch());
+    }
+
     /** Our configuration, with each setting written as in {@code theirs} where both mean the same. */
-    SortedMap<String, String> configurationLike(SortedMap<String, String> theirs) {
+    private SortedMap<String, String> configurationLike(SortedMap<String, String> theirs) {
         SortedMap<String, String> ours = new TreeMap<>(configuration);
         Stream.concat(configuration.keySet().stream(), theirs.keySet().stream())
                 .filter(key -> values.same(key, configuration.get(key), theirs.get(key)))
@@ -52,6 +94,7 @@ record Endpoint(
     }
 
     Hello hello(ConnectionRole role, int toNode, @Nullable Lane lane, long attempt, PeerHello facts) {
+        Enrolment enrolment = enrolment();
         return new Hello(
                 Hello.MIN_VERSION,
                 Hello.MAX_VERSION,
@@ -62,21 +105,27 @@ record Endpoint(
                 lane,
                 attempt,
                 facts,
-                configuration,
-                security.publicKey());
+                enrolment.epoch() == 0 ? configuration : OldReleases.refusedConfiguration(enrolment.epoch()),
+                current.publicKey(),
+                enrolment.epoch(),
+                enrolment.history() != null);
     }
 
-    /** Dials a node; {@code pinned} is its key, null when insecure. */
-    void dial(Channel channel, @Nullable Bytes pinned, ChannelHandler first) {
-        TlsIdentity identity = security.identity();
-        // Without a pinned key, an impossible one makes the handshake fail.
-        SSLEngine engine = identity == null ? null : identity.dialling(pinned == null ? Bytes.EMPTY : pinned);
-        open(channel, engine, ImmediateExecutor.INSTANCE, first);
+    /** Dials a node that must prove one of the {@code pinned} keys, unless the cluster is insecure. */
+    void dial(Channel channel, Set<Bytes> pinned, ChannelHandler first) {
+        TlsIdentity identity = current.identity();
+        open(channel, identity == null ? null : identity.dialling(pinned), ImmediateExecutor.INSTANCE, first);
+    }
+
+    /** Dials whoever listens. Nothing that it sends may be trusted without a proof. */
+    void dialAnyKey(Channel channel, ChannelHandler first) {
+        TlsIdentity identity = current.identity();
+        open(channel, identity == null ? null : identity.diallingAnyKey(), ImmediateExecutor.INSTANCE, first);
     }
 
     /** Accepts a connection; its handshake is computed by {@code handshakes}. */
     void accept(Channel channel, Executor handshakes, ChannelHandler first) {
-        TlsIdentity identity = security.identity();
+        TlsIdentity identity = current.identity();
         SSLEngine engine = identity == null ? null : identity.accepting();
         open(channel, engine, handshakes, first);
     }
@@ -89,12 +138,13 @@ record Endpoint(
             tls.setCloseNotifyFlushTimeout(500, TimeUnit.MILLISECONDS);
             pipeline.addLast("tls", tls);
         }
-        pipeline.addLast("frames", new FrameDecoder(limits.helloBytes(), CLIENT_TRUSTED_BYTES));
+        pipeline.addLast("frames", new FrameDecoder(limits().helloBytes(), CLIENT_TRUSTED_BYTES));
         pipeline.addLast("hello", first);
     }
 
     /** Ends the handshake: frames may be longer, and go to {@code next}. On the event loop. */
-    static void establish(ChannelHandlerContext ctx, ChannelHandler hello, int frameBytes, ChannelHandler next) {
+    static void establish(
+            ChannelHandlerContext ctx, ChannelHandler hello, IntSupplier frameBytes, ChannelHandler next) {
         ctx.pipeline().get(FrameDecoder.class).limit(frameBytes);
         ctx.pipeline().replace(hello, "established", next);
     }

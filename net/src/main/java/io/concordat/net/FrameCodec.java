@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ final class FrameCodec {
         private @Nullable Budget held;
         private long counted;
         private long partialSince = WHOLE;
-        private int limit;
+        private IntSupplier limit;
         private byte @Nullable [] body;
         private int bodyLength;
         private int bodyFilled;
@@ -52,12 +53,12 @@ final class FrameCodec {
          * @param trusted up to which length memory is taken at once
          */
         FrameDecoder(int limit, int trusted) {
-            this.limit = limit;
+            this.limit = () -> limit;
             this.trusted = trusted;
         }
 
         /** The limit of the frames after the current one. On the event loop. */
-        void limit(int bytes) {
+        void limit(IntSupplier bytes) {
             limit = bytes;
         }
 
@@ -167,9 +168,10 @@ final class FrameCodec {
                 throw new MalformedException("frame kind " + (fixed.get(3) & 0xff) + " is unknown");
             }
             long length = Integer.toUnsignedLong(fixed.getInt(8)) + Integer.toUnsignedLong(fixed.getInt(12));
-            if (length + Frame.FIXED_LENGTH > limit) {
+            int longest = limit.getAsInt();
+            if (length + Frame.FIXED_LENGTH > longest) {
                 throw new MalformedException(
-                        "a frame of " + (length + Frame.FIXED_LENGTH) + " bytes, the limit is " + limit);
+                        "a frame of " + (length + Frame.FIXED_LENGTH) + " bytes, the limit is " + longest);
             }
             bodyLength = (int) length;
             bodyFilled = 0;

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param attempt which set of lanes the connection belongs to; rises within one incarnation of the dialler
  * @param configuration the agreed configuration by key; empty if the sender is a client without it
  * @param key the public key that the sender claims; used only in an insecure cluster
+ * @param epoch the newest one of the sender
+ * @param followsEpochs false for an old release
  */
 record Hello(
         int minVersion,
@@ -41,9 +43,12 @@ record Hello(
         long attempt,
         PeerHello facts,
         SortedMap<String, String> configuration,
-        Bytes key) {
+        Bytes key,
+        long epoch,
+        boolean followsEpochs) {
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
+    private static final int FOLLOWS_EPOCHS = 1;
     private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
     private static final Pattern VALUE = Pattern.compile("[ -~]{0,64}");
@@ -68,7 +73,9 @@ record Hello(
                 .setLastSeenIncarnation(facts.seen().incarnation())
                 .setLastSeenSignature(Protobuf.string(facts.seen().signature()))
                 .putAllConfiguration(configuration)
-                .setKey(Protobuf.string(key)));
+                .setKey(Protobuf.string(key))
+                .setEpoch(epoch)
+                .setAbilities(followsEpochs ? FOLLOWS_EPOCHS : 0));
         return Frame.of(Frame.Kind.HELLO, 0, header, Bytes.EMPTY);
     }
 
@@ -79,6 +86,9 @@ record Hello(
         Bytes header = frame.header();
         HelloWire.Hello wire = Protobuf.decode(HelloWire.Hello.parser(), header);
         ConnectionRole role = ConnectionRole.of(wire.getRole());
+        if (wire.getEpoch() < 0) {
+            throw new MalformedException("hello: epoch " + Long.toUnsignedString(wire.getEpoch()) + " is too large");
+        }
         return new Hello(
                 wire.getMinVersion(),
                 wire.getMaxVersion(),
@@ -92,12 +102,39 @@ record Hello(
                         start(wire.getBootCounter(), wire.getIncarnation(), wire.getStartSignature()),
                         start(wire.getLastSeenBoot(), wire.getLastSeenIncarnation(), wire.getLastSeenSignature())),
                 configuration(wire.getConfigurationMap()),
-                Protobuf.bytes(wire.getKey()));
+                Protobuf.bytes(wire.getKey()),
+                wire.getEpoch(),
+                (wire.getAbilities() & FOLLOWS_EPOCHS) != 0);
+    }
+
+    Hello inEpoch(long other) {
+        return with(configuration, other);
+    }
+
+    Hello withConfiguration(SortedMap<String, String> other) {
+        return with(other, epoch);
+    }
+
+    private Hello with(SortedMap<String, String> agreed, long newest) {
+        return new Hello(
+                minVersion,
+                maxVersion,
+                cluster,
+                role,
+                node,
+                toNode,
+                lane,
+                attempt,
+                facts,
+                agreed,
+                key,
+                newest,
+                followsEpochs);
     }
 
     /** Checks what must agree in every connection; null if it does. */
     @Nullable
-    RejectReason mismatch(Bytes ourCluster, SortedMap<String, String> ourConfiguration) {
+    RejectReason foreign(Bytes ourCluster) {
         if (minVersion > MAX_VERSION || maxVersion < MIN_VERSION || minVersion > maxVersion) {
             return new RejectReason(
                     ErrorCode.WRONG_VERSION,
@@ -107,6 +144,16 @@ record Hello(
         if (!cluster.equals(ourCluster)) {
             return new RejectReason(
                     ErrorCode.WRONG_CLUSTER, "this is cluster " + ourCluster.toHex() + ", not " + cluster);
+        }
+        return null;
+    }
+
+    /** Checks what must agree in epoch 0; null if it does. */
+    @Nullable
+    RejectReason mismatch(Bytes ourCluster, SortedMap<String, String> ourConfiguration) {
+        RejectReason foreign = foreign(ourCluster);
+        if (foreign != null) {
+            return foreign;
         }
         // Nodes must agree exactly. A client may omit the configuration, and gains nothing by that.
         boolean silentClient = role != ConnectionRole.PEER && configuration.isEmpty();
@@ -175,7 +222,9 @@ record Hello(
     public enum ConnectionRole {
         PEER(1),
         CLIENT(2),
-        ADMIN(3);
+        ADMIN(3),
+        /** See {@code EpochExchange}. */
+        EPOCHS(4);
 
         private final int code;
 

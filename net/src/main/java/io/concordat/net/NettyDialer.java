@@ -2,6 +2,7 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
@@ -25,7 +26,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +38,21 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class NettyDialer implements ClientDialer {
+    private static final long VISIT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Config config;
     private final Endpoint endpoint;
     private final IoLoops loops;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final Map<Integer, DialQueue> queues = new ConcurrentHashMap<>();
+    private final Connector connector;
+    private final EpochInbox inbox;
+    private final EpochExchange exchange;
+    private final Map<Integer, Visit> visits = new ConcurrentHashMap<>();
     private volatile boolean closed;
+
+    /** The last request for certificates at the address of a node. */
+    private record Visit(long beganNanos, CompletableFuture<Boolean> news) {}
 
     /**
      * @param agreed the agreed configuration by key; empty if the client does not have it: then it accepts that of
@@ -67,39 +79,87 @@ public final class NettyDialer implements ClientDialer {
 
     public NettyDialer(Config config, SettingValues values) {
         this.config = config;
-        endpoint = new Endpoint(
-                0, config.cluster(), config.agreed(), config.security(), config.limits(), new WireCounters(), values);
+        CurrentEpoch current = new CurrentEpoch(0, config.nodes().keySet(), config.security(), config.limits());
+        endpoint = new Endpoint(0, config.cluster(), config.agreed(), current, new WireCounters(), values);
         loops = new IoLoops("io-client", config.ioThreads());
+        connector =
+                new Connector(endpoint, loops, channels, new NodeAddresses(config.nodes(), ClusterMember::clientPort));
+        inbox = new EpochInbox(endpoint, loops.worker("epochs-client"), this::follow);
+        exchange = new EpochExchange(endpoint, inbox);
     }
 
     /**
      * From now on, dials the members of the newest epoch. Call it before the first dial, also in epoch 0, and for every
      * later epoch. An older history is ignored. {@link Config} describes the client's cluster.toml.
      */
-    public void follow(EpochHistory history) {}
+    public void follow(EpochHistory history) {
+        follow(history, endpoint.limits());
+    }
+
+    /** As above, with the limits of that epoch. */
+    public void follow(EpochHistory history, Limits limits) {
+        endpoint.current().follow(history, limits);
+        endpoint.current().settled(history.epoch());
+    }
 
     /**
      * Receives certificates of later epochs, on a thread of the dialer. They come from a handshake that has failed
      * because the node has another key or number now. The dialer has verified them, and follows them by itself.
      */
-    public void onEpochs(Consumer<EpochUpdate> listener) {}
+    public void onEpochs(Consumer<EpochUpdate> listener) {
+        inbox.listen(listener);
+    }
 
     @Override
     public void dial(int node, Listener listener) {
-        InetSocketAddress address = config.nodes().get(node);
-        if (address == null || closed) {
-            listener.closed(
-                    ErrorCode.CONNECTION_LOST.name(),
-                    closed ? "the dialer is closed" : "node " + node + " has no address");
+        if (closed) {
+            listener.closed(ErrorCode.CONNECTION_LOST.name(), "the dialer is closed");
             return;
         }
+        queues.computeIfAbsent(node, same -> new DialQueue(result -> attempt(node, result)))
+                .add(new Opening(listener, endpoint));
+    }
+
+    /** Another key at the address may be that of a later epoch: asks for certificates, and then tries again. */
+    private void attempt(int node, ClientHandshake.Result result) {
         ConnectionRole role = config.admin() ? ConnectionRole.ADMIN : ConnectionRole.CLIENT;
         Hello hello = endpoint.hello(role, node, null, 0, Hello.NO_FACTS);
-        queues.computeIfAbsent(
-                        node,
-                        same -> new DialQueue(
-                                result -> new ConnectAttempt(endpoint, loops, channels, hello, result).start(address)))
-                .add(new Opening(listener, config.limits()));
+        connector.connect(hello, new ClientHandshake.Result() {
+            @Override
+            public void accepted(ChannelHandlerContext ctx, ClientHandshake handshake, Hello theirs) {
+                result.accepted(ctx, handshake, theirs);
+            }
+
+            @Override
+            public void refused(RejectReason refusal) {
+                if (refusal.code() != ErrorCode.WRONG_IDENTITY || !hello.followsEpochs()) {
+                    result.refused(refusal);
+                    return;
+                }
+                CompletableFuture<?> unused = visit(node).thenRun(() -> {
+                    if (endpoint.enrolment().epoch() > hello.epoch() && !closed) {
+                        attempt(node, result);
+                    } else {
+                        result.refused(refusal);
+                    }
+                });
+            }
+        });
+    }
+
+    /** All attempts share one visit. Only a visit that has brought news is repeated at once. */
+    private CompletableFuture<Boolean> visit(int node) {
+        long now = System.nanoTime();
+        Visit fresh = new Visit(now, new CompletableFuture<>());
+        Visit visit = visits.merge(node, fresh, (last, next) -> {
+            boolean due = last.news().getNow(false) || now - last.beganNanos() > VISIT_PAUSE_NANOS;
+            return last.news().isDone() && due ? next : last;
+        });
+        if (visit.equals(fresh)) {
+            CompletableFuture<?> unused = exchange.visit(connector, node)
+                    .thenAccept(outcome -> fresh.news().complete(outcome.news()));
+        }
+        return visit.news();
     }
 
     /**
@@ -109,15 +169,16 @@ public final class NettyDialer implements ClientDialer {
     public void close() {
         closed = true;
         channels.close();
+        visits.values().forEach(visit -> visit.news().complete(false));
         loops.close();
     }
 
-    private record Opening(Listener listener, Limits limits) implements ClientHandshake.Result {
+    private record Opening(Listener listener, Endpoint endpoint) implements ClientHandshake.Result {
         @Override
         public void accepted(ChannelHandlerContext ctx, ClientHandshake hello, Hello theirs) {
-            ClientLink link = new ClientLink(ctx.channel(), listener, limits);
+            ClientLink link = new ClientLink(ctx.channel(), listener, endpoint);
             // A reply may carry more than a request: a node's frames are as long as between nodes.
-            Endpoint.establish(ctx, hello, limits.peerFrameBytes(), link);
+            Endpoint.establish(ctx, hello, () -> endpoint.limits().peerFrameBytes(), link);
             listener.opened(link);
         }
 
@@ -141,20 +202,21 @@ public final class NettyDialer implements ClientDialer {
         private final Channel channel;
         private final ClientDialer.Listener listener;
         private final OutboundQueue outbound;
-        private final int longest;
+        private final Endpoint endpoint;
         private volatile RejectReason reason =
                 new RejectReason(ErrorCode.CONNECTION_LOST, "the node closed the connection");
         private boolean reported;
 
-        ClientLink(Channel channel, ClientDialer.Listener listener, Limits limits) {
+        ClientLink(Channel channel, ClientDialer.Listener listener, Endpoint endpoint) {
             this.channel = channel;
             this.listener = listener;
-            this.outbound = new OutboundQueue(channel, limits.connectionOutboundBytes());
-            this.longest = limits.clientFrameBytes();
+            this.outbound = new OutboundQueue(channel, () -> endpoint.limits().connectionOutboundBytes());
+            this.endpoint = endpoint;
         }
 
         @Override
         public void send(Frame frame) {
+            int longest = endpoint.limits().clientFrameBytes();
             if (frame.length() > longest) {
                 close(new RejectReason(
                         ErrorCode.MALFORMED, "a request of " + frame.length() + " bytes, a node takes " + longest));

@@ -1,14 +1,11 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.net.Hello.RejectReason;
-import io.concordat.net.PeerLink.PeerDialler;
-import io.concordat.net.PeerLink.PeerPort;
-import io.concordat.net.ServerHandshake.HandshakeRateLimiter;
-import io.concordat.net.ServerHandshake.PendingHandshakes;
 import io.concordat.net.ServerHandshake.PortRole;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
@@ -25,15 +22,14 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +45,7 @@ public final class NettyTransport implements Transport {
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long STALL_CHECK_MILLIS = 5_000;
+    private static final long REPEAT_EPOCHS_MILLIS = 1_000;
 
     private final Config config;
     private final Endpoint endpoint;
@@ -56,9 +53,10 @@ public final class NettyTransport implements Transport {
     private final IoLoops loops;
     private final HostNames.Lookup lookup;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
-    private final Map<Integer, InetSocketAddress> addresses = new ConcurrentHashMap<>();
-    private volatile SortedMap<Integer, PeerLink> links = Collections.emptySortedMap();
-    private volatile @Nullable PortRole peerRole;
+    private final Connector connector;
+    private final EpochInbox inbox;
+    private final EpochExchange exchange;
+    private volatile @Nullable PeerPort peerRole;
     private volatile @Nullable ClientPort clientRole;
     private volatile @Nullable Channel peerPort;
     private volatile @Nullable Channel clientPort;
@@ -116,12 +114,17 @@ public final class NettyTransport implements Transport {
     NettyTransport(Config config, SettingValues values, SocketKind sockets, HostNames.Lookup lookup) {
         this.lookup = lookup;
         this.config = config;
-        endpoint = new Endpoint(
-                config.self(), config.cluster(), config.agreed(), config.security(), config.limits(), counters, values);
+        CurrentEpoch current =
+                new CurrentEpoch(config.self(), config.peers().keySet(), config.security(), config.limits());
+        endpoint = new Endpoint(config.self(), config.cluster(), config.agreed(), current, counters, values);
         loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
         peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
         clientHandshakes = loops.worker("handshake-node-" + config.self());
-        config.peers().forEach(this::locate);
+        connector =
+                new Connector(endpoint, loops, channels, new NodeAddresses(config.peers(), ClusterMember::peerPort));
+        // The node follows a history only after it has stored it.
+        inbox = new EpochInbox(endpoint, loops.worker("epochs-node-" + config.self()), verified -> {});
+        exchange = new EpochExchange(endpoint, inbox);
     }
 
     /**
@@ -129,22 +132,39 @@ public final class NettyTransport implements Transport {
      * the clients of the newest epoch. Call it before {@link #start}, also in epoch 0, and for every later epoch.
      * {@link Config} describes epoch 0, but for this node's own key and ports.
      */
-    public void follow(EpochHistory history, Limits limits) {}
+    public void follow(EpochHistory history, Limits limits) {
+        endpoint.current().follow(history, limits);
+        review();
+    }
 
     /** The members and keys of the epochs before {@code epoch} are no longer needed. */
-    public void settled(long epoch) {}
+    public void settled(long epoch) {
+        endpoint.current().settled(epoch);
+        review();
+    }
 
     /** A key of this node. New connections use it as soon as the newest epoch enrols it. */
-    public void identity(Ed25519Key key) {}
+    public void identity(Ed25519Key key) {
+        endpoint.current().identity(key);
+    }
 
     /** Receives certificates of later epochs that a handshake has brought, on a thread of the transport. */
-    public void onEpochs(Consumer<EpochUpdate> listener) {}
+    public void onEpochs(Consumer<EpochUpdate> listener) {
+        inbox.listen(listener);
+    }
+
+    private synchronized void review() {
+        PeerPort peers = peerRole;
+        ClientPort clients = clientRole;
+        if (peers != null && clients != null && !closed) {
+            peers.review();
+            clients.review();
+        }
+    }
 
     /** Where {@code node} listens for nodes from now on, whatever an epoch says; used by the next dial. */
     public void locate(int node, InetSocketAddress address) {
-        if (address.getPort() != 0) {
-            addresses.put(node, address);
-        }
+        connector.addresses().locate(node, address);
     }
 
     /**
@@ -166,17 +186,8 @@ public final class NettyTransport implements Transport {
             throw new IllegalStateException("a transport starts once");
         }
         bind();
-        SortedMap<Integer, PeerLink> all = new TreeMap<>();
-        for (int node : config.peers().keySet()) {
-            if (node != config.self()) {
-                PeerDialler dialler = node > config.self()
-                        ? new PeerDialler(endpoint, loops, channels, node, () -> addresses.get(node))
-                        : null;
-                all.put(node, new PeerLink(endpoint, node, peers, dialler));
-            }
-        }
-        links = Collections.unmodifiableSortedMap(all);
-        peerRole = new PeerPort(endpoint, links);
+        PeerPort port = new PeerPort(connector, peers);
+        peerRole = port;
         clientRole = new ClientPort(endpoint, clients);
         if (!config.security().tls()) {
             LOG.warn(
@@ -184,9 +195,12 @@ public final class NettyTransport implements Transport {
                     config.self());
         }
         loops.every(STALL_CHECK_MILLIS, () -> closeStalled(STALL_NANOS));
+        port.review();
         accept(peerPort);
         accept(clientPort);
-        links.values().forEach(PeerLink::start);
+        PeerVisits visits = new PeerVisits(connector, exchange);
+        loops.every(PeerVisits.CHECK_MILLIS, () -> visits.check(port.links()));
+        loops.every(REPEAT_EPOCHS_MILLIS, inbox::repeat);
     }
 
     /** Closes the connections of clients that have made no progress for so long. */
@@ -211,9 +225,17 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void send(int node, Lane lane, Frame frame) {
-        PeerLink link = links.get(node);
-        if (link == null || frame.length() > config.limits().peerFrameBytes()) {
-            LOG.error("node {}: {} of {} bytes to node {} dropped", config.self(), frame.kind(), frame.length(), node);
+        PeerLink link = link(node);
+        if (link == null || frame.length() > endpoint.limits().peerFrameBytes()) {
+            // A group that is still in an earlier epoch sends to the members of that one.
+            if (link != null || endpoint.enrolment().epoch() == 0) {
+                LOG.error(
+                        "node {}: {} of {} bytes to node {} dropped",
+                        config.self(),
+                        frame.kind(),
+                        frame.length(),
+                        node);
+            }
             counters.droppedFrames.increment();
             return;
         }
@@ -222,7 +244,7 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void prepare(int node, Lane lane, Executor pool, Runnable task) {
-        PeerLink link = links.get(node);
+        PeerLink link = link(node);
         try {
             (link == null ? pool : link.preparing(lane, pool)).execute(task);
         } catch (RejectedExecutionException e) {
@@ -242,7 +264,7 @@ public final class NettyTransport implements Transport {
 
     /** Why the last attempt to connect with {@code node} was refused, by either side; empty while connected. */
     public Optional<RejectReason> refusal(int node) {
-        PeerLink link = links.get(node);
+        PeerLink link = link(node);
         return link == null ? Optional.empty() : link.refusal();
     }
 
@@ -259,17 +281,26 @@ public final class NettyTransport implements Transport {
             }
             closed = true;
         }
-        links.values().forEach(PeerLink::close);
+        PeerPort peers = peerRole;
+        if (peers != null) {
+            peers.close();
+        }
         channels.close();
         loops.close();
     }
 
+    private @Nullable PeerLink link(int node) {
+        PeerPort peers = peerRole;
+        return peers == null ? null : peers.link(node);
+    }
+
     private Channel listen(InetSocketAddress wanted, boolean forPeers) {
         InetSocketAddress address = ListenAddress.resolve(wanted, lookup);
-        PendingHandshakes pending = new PendingHandshakes(config.limits().halfOpenConnections(), counters);
+        PendingHandshakes pending =
+                new PendingHandshakes(() -> endpoint.limits().halfOpenConnections(), counters);
         // A member opens a connection per lane, and all members may come at once.
-        int perSecond = config.limits().handshakesPerSecond()
-                + (forPeers ? config.peers().size() * Lane.values().length : 0);
+        IntSupplier perSecond = () -> endpoint.limits().handshakesPerSecond()
+                + (forPeers ? endpoint.enrolment().nodes().size() * Lane.values().length : 0);
         HandshakeRateLimiter pace = new HandshakeRateLimiter(perSecond, loops.next());
         ChannelFuture bound = loops.server()
                 .childHandler(new ChannelInitializer<>() {
@@ -280,7 +311,7 @@ public final class NettyTransport implements Transport {
                         endpoint.accept(
                                 channel,
                                 forPeers ? peerHandshakes : clientHandshakes,
-                                new ServerHandshake(endpoint, pending, role(forPeers)));
+                                new ServerHandshake(endpoint, pending, role(forPeers), exchange));
                     }
                 })
                 .bind(address)

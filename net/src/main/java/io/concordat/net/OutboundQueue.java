@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFuture;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ final class OutboundQueue {
     private static final long NOTHING = Long.MIN_VALUE;
 
     private final Channel channel;
-    private final long bound;
+    private final IntSupplier bound;
     private final Budget held;
     private final boolean always;
     private final Queue<Frame> waiting = new ConcurrentLinkedQueue<>();
@@ -40,16 +41,16 @@ final class OutboundQueue {
     /**
      * With a bound of its own. One frame is always taken, so that a frame larger than the bound is slow and not stuck.
      */
-    OutboundQueue(Channel channel, long bound) {
-        this(channel, bound, new Budget(bound), true);
+    OutboundQueue(Channel channel, IntSupplier bound) {
+        this(channel, bound, new Budget(Long.MAX_VALUE), true);
     }
 
     /** With a bound of its own and a part of a common one. */
-    OutboundQueue(Channel channel, long bound, Budget part) {
+    OutboundQueue(Channel channel, IntSupplier bound, Budget part) {
         this(channel, bound, part, false);
     }
 
-    private OutboundQueue(Channel channel, long bound, Budget held, boolean always) {
+    private OutboundQueue(Channel channel, IntSupplier bound, Budget held, boolean always) {
         this.channel = channel;
         this.bound = bound;
         this.held = held;
@@ -63,7 +64,7 @@ final class OutboundQueue {
         int length = frame.length() + OBJECT_BYTES;
         if (always && held.taken() == 0) {
             held.add(length);
-        } else if (held.taken() + length > bound || !held.take(length)) {
+        } else if (held.taken() + length > bound.getAsInt() || !held.take(length)) {
             return false;
         }
         waiting.add(frame);

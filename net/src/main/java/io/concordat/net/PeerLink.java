@@ -5,7 +5,6 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.Hello.ConnectionRole;
 import io.concordat.net.Hello.RejectReason;
-import io.concordat.net.ServerHandshake.PortRole;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
@@ -13,19 +12,15 @@ import io.concordat.transport.Transport.PeerReceiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +36,7 @@ final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final Lane[] LANES = Lane.values();
     private static final int MOST_LOGGED = 8;
+    private static final String NOT_ADMITTED = "the newest epoch does not admit its key or its release";
 
     private final Endpoint endpoint;
     private final int node;
@@ -74,6 +70,39 @@ final class PeerLink {
 
     int node() {
         return node;
+    }
+
+    boolean dials() {
+        return dialler != null;
+    }
+
+    boolean isConnected() {
+        return connected != null;
+    }
+
+    /** Ends lanes that a new epoch no longer admits. The link is then opened again, with the newest keys. */
+    void review() {
+        long refused = -1;
+        synchronized (lock) {
+            for (LaneChannel lane : lanes) {
+                if (lane != null && !admits(lane)) {
+                    refused = generation;
+                }
+            }
+        }
+        lost(refused, false, NOT_ADMITTED);
+    }
+
+    private boolean admits(LaneChannel lane) {
+        Enrolment enrolment = endpoint.enrolment();
+        return Endpoint.tooOld(lane.hello, enrolment) == null
+                && (!endpoint.tls() || enrolment.keys(node).contains(lane.key));
+    }
+
+    /** Whether one of the two nodes was removed, so that the end of the link is expected. */
+    private boolean isLeaving() {
+        Enrolment enrolment = endpoint.enrolment();
+        return enrolment.removed(node) || enrolment.removed(endpoint.self());
     }
 
     void start() {
@@ -141,8 +170,8 @@ final class PeerLink {
                 acceptedAttempt = hello.attempt();
                 attemptOver = false;
             }
-            channel = new LaneChannel(this, lane, generation, ctx.channel(), endpoint);
-            Endpoint.establish(ctx, handshake, endpoint.limits().peerFrameBytes(), channel);
+            channel = new LaneChannel(this, lane, generation, ctx.channel(), hello);
+            Endpoint.establish(ctx, handshake, () -> endpoint.limits().peerFrameBytes(), channel);
             if (!join(generation, channel, hello.facts())) {
                 channel.close();
                 return null;
@@ -161,6 +190,10 @@ final class PeerLink {
         synchronized (lock) {
             int at = channel.lane().ordinal();
             if (closed || ofGeneration != generation || lanes[at] != null) {
+                return false;
+            }
+            if (!admits(channel)) {
+                lost(generation, false, NOT_ADMITTED);
                 return false;
             }
             if (theirs != null && theirs.incarnation() != facts.incarnation()) {
@@ -213,18 +246,19 @@ final class PeerLink {
     void refused(long ofGeneration, RejectReason why) {
         RejectReason before = refusal;
         refusal = why;
-        if (!why.equals(before) && why.code() != ErrorCode.CONNECTION_LOST) {
+        boolean leaving = isLeaving();
+        if (!leaving && !why.equals(before) && why.code() != ErrorCode.CONNECTION_LOST) {
             LOG.warn("node {}: node {} cannot be reached: {}", endpoint.self(), node, why);
         }
         if (dialler != null && why.code() != ErrorCode.CONNECTION_LOST) {
-            dialler.slowDown();
+            dialler.slowDown(leaving && why.code() != ErrorCode.BUSY);
         }
         lost(ofGeneration, false, why.toString());
     }
 
     private boolean isNews(String cause) {
         synchronized (lock) {
-            return !closed && logged.size() < MOST_LOGGED && logged.add(cause);
+            return !closed && !isLeaving() && logged.size() < MOST_LOGGED && logged.add(cause);
         }
     }
 
@@ -262,16 +296,21 @@ final class PeerLink {
         private final Lane lane;
         private final long generation;
         private final Channel channel;
+        private final Hello hello;
+        private final Bytes key;
         private final OutboundQueue outbound;
         private final WireCounters counters;
         private volatile boolean closedByUs;
 
-        LaneChannel(PeerLink link, Lane lane, long generation, Channel channel, Endpoint endpoint) {
+        LaneChannel(PeerLink link, Lane lane, long generation, Channel channel, Hello hello) {
+            Endpoint endpoint = link.endpoint;
+            this.hello = hello;
+            this.key = Endpoint.provenKey(channel).orElse(Bytes.EMPTY);
             this.link = link;
             this.lane = lane;
             this.generation = generation;
             this.channel = channel;
-            this.outbound = new OutboundQueue(channel, endpoint.limits().connectionOutboundBytes());
+            this.outbound = new OutboundQueue(channel, () -> endpoint.limits().connectionOutboundBytes());
             this.counters = endpoint.counters();
         }
 
@@ -345,25 +384,15 @@ final class PeerLink {
         private static final Logger LOG = LoggerFactory.getLogger(PeerDialler.class);
         private static final long SHORTEST_MILLIS = 50;
         private static final long LONGEST_MILLIS = 1_000;
+        private static final long LEAVING_MILLIS = 60_000;
 
-        private final Endpoint endpoint;
-        private final IoLoops loops;
-        private final ChannelGroup channels;
+        private final Connector connector;
         private final int node;
-        private final Supplier<@Nullable InetSocketAddress> address;
         private volatile long pauseMillis = SHORTEST_MILLIS;
 
-        PeerDialler(
-                Endpoint endpoint,
-                IoLoops loops,
-                ChannelGroup channels,
-                int node,
-                Supplier<@Nullable InetSocketAddress> address) {
-            this.endpoint = endpoint;
-            this.loops = loops;
-            this.channels = channels;
+        PeerDialler(Connector connector, int node) {
+            this.connector = connector;
             this.node = node;
-            this.address = address;
         }
 
         void dial(PeerLink link) {
@@ -371,22 +400,16 @@ final class PeerLink {
             if (generation < 0) {
                 return;
             }
-            InetSocketAddress target = address.get();
-            if (target == null) {
-                link.refused(generation, new RejectReason(ErrorCode.CONNECTION_LOST, "its address is not known yet"));
-                return;
-            }
             PeerHello facts = link.hello();
             for (Lane lane : Lane.values()) {
-                Hello hello = endpoint.hello(ConnectionRole.PEER, node, lane, generation, facts);
-                var result = new Opening(link, lane, generation);
-                new ConnectAttempt(endpoint, loops, channels, hello, result).start(target);
+                Hello hello = connector.endpoint().hello(ConnectionRole.PEER, node, lane, generation, facts);
+                connector.connect(hello, new Opening(link, lane, generation));
             }
         }
 
         /** On an I/O thread: the receiver's callbacks come from nowhere else. */
         void dialSoon(PeerLink link) {
-            loops.next().execute(() -> dial(link));
+            connector.loops().next().execute(() -> dial(link));
         }
 
         void dialLater(PeerLink link) {
@@ -395,7 +418,7 @@ final class PeerLink {
             // Jitter: nodes that lost each other together must not all dial in step.
             long jittered = pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
             try {
-                loops.next().schedule(() -> dial(link), jittered, TimeUnit.MILLISECONDS);
+                connector.loops().next().schedule(() -> dial(link), jittered, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 LOG.debug("not dialling node {} again: closed", node, e);
             }
@@ -405,17 +428,17 @@ final class PeerLink {
             pauseMillis = SHORTEST_MILLIS;
         }
 
-        /** The peer refuses this node: only an operator can change that, so the longest pause is enough. */
-        void slowDown() {
-            pauseMillis = LONGEST_MILLIS;
+        /** The peer refuses this node. An operator or a certificate can change that, but not after a removal. */
+        void slowDown(boolean leaving) {
+            pauseMillis = leaving ? LEAVING_MILLIS : LONGEST_MILLIS;
         }
     }
 
     private record Opening(PeerLink link, Lane lane, long generation) implements ClientHandshake.Result {
         @Override
         public void accepted(ChannelHandlerContext ctx, ClientHandshake hello, Hello theirs) {
-            LaneChannel channel = new LaneChannel(link, lane, generation, ctx.channel(), link.endpoint);
-            Endpoint.establish(ctx, hello, link.endpoint.limits().peerFrameBytes(), channel);
+            LaneChannel channel = new LaneChannel(link, lane, generation, ctx.channel(), theirs);
+            Endpoint.establish(ctx, hello, () -> link.endpoint.limits().peerFrameBytes(), channel);
             if (!link.join(generation, channel, theirs.facts())) {
                 channel.close();
             }
@@ -440,41 +463,6 @@ final class PeerLink {
                         refusal.message());
             }
             link.refused(generation, refusal);
-        }
-    }
-
-    /** The port for nodes. A client's key never gets past it, whatever role its hello claims. */
-    static final class PeerPort implements PortRole {
-        private final Endpoint endpoint;
-        private final SortedMap<Integer, PeerLink> links;
-
-        PeerPort(Endpoint endpoint, SortedMap<Integer, PeerLink> links) {
-            this.endpoint = endpoint;
-            this.links = links;
-        }
-
-        @Override
-        public boolean enrolled(Bytes key) {
-            return endpoint.security().trust().node(key).isPresent();
-        }
-
-        @Override
-        public @Nullable RejectReason admit(
-                ChannelHandlerContext ctx, ServerHandshake handshake, Hello theirs, Bytes key) {
-            if (theirs.role() != ConnectionRole.PEER) {
-                return new RejectReason(ErrorCode.WRONG_IDENTITY, "this port is for nodes");
-            }
-            if (endpoint.security().tls()) {
-                Optional<Integer> owner = endpoint.security().trust().node(key);
-                if (owner.isEmpty() || owner.get() != theirs.node()) {
-                    return new RejectReason(ErrorCode.WRONG_IDENTITY, "this key is not node " + theirs.node() + "'s");
-                }
-            }
-            PeerLink link = links.get(theirs.node());
-            if (link == null) {
-                return new RejectReason(ErrorCode.WRONG_IDENTITY, "node " + theirs.node() + " is not a member");
-            }
-            return link.accept(ctx, handshake, theirs);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,22 +51,6 @@ public record Security(@Nullable TlsIdentity identity, Bytes publicKey, PinnedTr
                     throw new IllegalArgumentException("a node's key must have 32 bytes and no other use: " + key);
                 }
             }
-        }
-
-        /** The node this key belongs to. */
-        Optional<Integer> node(Bytes key) {
-            return members.entrySet().stream()
-                    .filter(e -> e.getValue().equals(key))
-                    .map(java.util.Map.Entry::getKey)
-                    .findFirst();
-        }
-
-        boolean client(Bytes key) {
-            return clients.contains(key) || admins.contains(key);
-        }
-
-        boolean admin(Bytes key) {
-            return admins.contains(key);
         }
     }
 }

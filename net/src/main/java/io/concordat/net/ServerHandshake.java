@@ -3,28 +3,14 @@ package io.concordat.net;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.net.Hello.ConnectionRole;
 import io.concordat.net.Hello.RejectReason;
 import io.concordat.transport.Frame;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,16 +20,22 @@ import org.slf4j.LoggerFactory;
 final class ServerHandshake extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ServerHandshake.class);
 
+    static final RejectReason NOT_ENROLLED =
+            new RejectReason(ErrorCode.WRONG_IDENTITY, "this key is not enrolled for this port");
+
     private final Endpoint endpoint;
     private final PendingHandshakes pending;
     private final PortRole role;
+    private final EpochExchange exchange;
     private @Nullable ScheduledFuture<?> timeout;
     private boolean checked;
+    private boolean removedNode;
 
-    ServerHandshake(Endpoint endpoint, PendingHandshakes pending, PortRole role) {
+    ServerHandshake(Endpoint endpoint, PendingHandshakes pending, PortRole role, EpochExchange exchange) {
         this.endpoint = endpoint;
         this.pending = pending;
         this.role = role;
+        this.exchange = exchange;
     }
 
     @Override
@@ -69,7 +61,10 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         RejectReason refusal = check(ctx, frame);
         if (refusal != null) {
             endpoint.counters().refused.increment();
-            if (endpoint.counters().mayLog()) {
+            if (removedNode) {
+                // It may dial for as long as it runs, and no operator of this node can change that.
+                LOG.debug("refused {}: {}", ctx.channel().remoteAddress(), refusal);
+            } else if (endpoint.counters().mayLog()) {
                 LOG.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);
             }
             Endpoint.writeAndClose(ctx.channel(), refusal.toFrame());
@@ -80,19 +75,23 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         if (frame.kind() != Frame.Kind.HELLO) {
             throw new MalformedException("expected a hello, found " + frame.kind());
         }
-        Bytes key = Bytes.EMPTY;
-        if (endpoint.security().tls()) {
-            Optional<Bytes> proven = Endpoint.provenKey(ctx.channel());
-            if (proven.isEmpty() || !role.enrolled(proven.get())) {
-                return new RejectReason(ErrorCode.WRONG_IDENTITY, "this key is not enrolled for this port");
-            }
-            key = proven.get();
-        }
         Hello theirs = Hello.decode(frame);
-        if (!endpoint.security().tls()) {
-            key = theirs.key();
+        Enrolment enrolment = endpoint.enrolment();
+        if (theirs.role() == ConnectionRole.EPOCHS) {
+            return exchange(ctx, theirs);
         }
-        RejectReason mismatch = theirs.mismatch(endpoint.cluster(), endpoint.configurationLike(theirs.configuration()));
+        Bytes key = endpoint.tls() ? Endpoint.provenKey(ctx.channel()).orElse(Bytes.EMPTY) : theirs.key();
+        if (role.forNodes() && enrolment.removed(theirs.node()) && (!endpoint.tls() || enrolment.everNode(key))) {
+            removedNode = true;
+            if (!enrolment.nodes().contains(theirs.node())) {
+                return new RejectReason(
+                        ErrorCode.WRONG_IDENTITY, "node " + theirs.node() + " was removed from the cluster");
+            }
+        }
+        if (endpoint.tls() && !role.enrolled(key)) {
+            return NOT_ENROLLED;
+        }
+        RejectReason mismatch = endpoint.mismatch(theirs);
         if (mismatch != null) {
             return mismatch;
         }
@@ -103,8 +102,16 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         return role.admit(ctx, this, theirs, key);
     }
 
-    private static <C extends Collection<?>> C largest(Collection<C> groups) {
-        return groups.stream().max(Comparator.comparingInt(Collection::size)).orElseThrow();
+    /** The other side stays unknown, so its connection counts as half open until it ends. */
+    private @Nullable RejectReason exchange(ChannelHandlerContext ctx, Hello theirs) {
+        RejectReason foreign = theirs.foreign(endpoint.cluster());
+        if (foreign == null) {
+            Channel channel = ctx.channel();
+            pending.enter(channel);
+            channel.closeFuture().addListener(closed -> pending.leave(channel));
+            exchange.answer(ctx, this, theirs, role.forNodes());
+        }
+        return foreign;
     }
 
     private void done(ChannelHandlerContext ctx) {
@@ -129,225 +136,11 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         ctx.close();
     }
 
-    /**
-     * Limits the handshakes of a port per second, because each costs milliseconds of signatures before the other side
-     * is authenticated. Connections are accepted at once and wait when their first bytes arrive, so a bare connect
-     * costs nothing. Source addresses take turns: a flood from one address delays another by one handshake.
-     * Thread-safe.
-     */
-    static final class HandshakeRateLimiter {
-        private static final long SECOND = 1_000_000_000L;
-        /** The handshakes of so many seconds may wait. A hello is due after {@link Endpoint#HELLO_MILLIS}. */
-        private static final int SECONDS_WAITING = 2;
-
-        private final int perSecond;
-        private final ScheduledExecutorService timer;
-        private final Map<Bytes, Deque<DelayedHandshake>> waiting = new LinkedHashMap<>();
-        private int size;
-        private double tokens;
-        private long last = System.nanoTime();
-        private boolean scheduled;
-
-        /** The handshakes of one second may begin at once. */
-        HandshakeRateLimiter(int perSecond, ScheduledExecutorService timer) {
-            this.perSecond = perSecond;
-            this.timer = timer;
-            this.tokens = perSecond;
-        }
-
-        /** The first handler of an accepted connection. */
-        ChannelHandler turn(Channel channel) {
-            return new DelayedHandshake(PendingHandshakes.source(channel));
-        }
-
-        private void arrived(DelayedHandshake turn) {
-            DelayedHandshake refused = null;
-            synchronized (this) {
-                waiting.computeIfAbsent(turn.source, s -> new ArrayDeque<>()).addLast(turn);
-                size++;
-                if (size > (long) SECONDS_WAITING * perSecond) {
-                    refused = newestOfTheLongest();
-                }
-            }
-            if (refused != null) {
-                refused.refuse();
-            }
-            begin();
-        }
-
-        private DelayedHandshake newestOfTheLongest() {
-            Deque<DelayedHandshake> longest = largest(waiting.values());
-            size--;
-            DelayedHandshake newest = longest.removeLast();
-            if (longest.isEmpty()) {
-                waiting.remove(newest.source);
-            }
-            return newest;
-        }
-
-        /** Begins as many handshakes as are due now, one per address and round. */
-        private void begin() {
-            List<DelayedHandshake> due = new ArrayList<>();
-            synchronized (this) {
-                long now = System.nanoTime();
-                tokens = Math.min(perSecond, tokens + (now - last) / (double) SECOND * perSecond);
-                last = now;
-                while (size > 0 && tokens >= 1) {
-                    Map.Entry<Bytes, Deque<DelayedHandshake>> next =
-                            waiting.entrySet().iterator().next();
-                    waiting.remove(next.getKey());
-                    DelayedHandshake turn = next.getValue().removeFirst();
-                    size--;
-                    if (!next.getValue().isEmpty()) {
-                        waiting.put(next.getKey(), next.getValue());
-                    }
-                    if (!turn.gone) {
-                        tokens--;
-                        due.add(turn);
-                    }
-                }
-                if (size > 0 && !scheduled) {
-                    scheduled = true;
-                    timer.schedule(this::again, (long) ((1 - tokens) / perSecond * SECOND) + 1, TimeUnit.NANOSECONDS);
-                }
-            }
-            due.forEach(DelayedHandshake::begin);
-        }
-
-        private void again() {
-            synchronized (this) {
-                scheduled = false;
-            }
-            begin();
-        }
-
-        /** Holds a connection's first bytes until its handshake may begin. */
-        private final class DelayedHandshake extends ChannelInboundHandlerAdapter {
-            private final Bytes source;
-            private final List<Object> held = new ArrayList<>();
-            private @Nullable ChannelHandlerContext context;
-            private volatile boolean gone;
-
-            private DelayedHandshake(Bytes source) {
-                this.source = source;
-            }
-
-            @Override
-            public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-                held.add(bytes);
-                if (context == null) {
-                    context = ctx;
-                    ctx.channel().config().setAutoRead(false);
-                    arrived(this);
-                }
-            }
-
-            private void begin() {
-                ChannelHandlerContext ctx = context;
-                if (ctx != null) {
-                    ctx.executor().execute(() -> {
-                        if (!gone) {
-                            ctx.pipeline().remove(this);
-                        }
-                    });
-                }
-            }
-
-            /** Passes on what arrived meanwhile. */
-            @Override
-            public void handlerRemoved(ChannelHandlerContext ctx) {
-                if (gone) {
-                    return;
-                }
-                gone = true;
-                held.forEach(ctx::fireChannelRead);
-                held.clear();
-                ctx.fireChannelReadComplete();
-                ctx.channel().config().setAutoRead(true);
-            }
-
-            private void refuse() {
-                ChannelHandlerContext ctx = context;
-                if (ctx != null) {
-                    ctx.close();
-                }
-            }
-
-            @Override
-            public void channelInactive(ChannelHandlerContext ctx) {
-                gone = true;
-                held.forEach(ReferenceCountUtil::release);
-                held.clear();
-                ctx.fireChannelInactive();
-            }
-        }
-    }
-
-    /**
-     * Connections of one port that have not finished their handshake, bounded. When there are too many, the oldest
-     * connection of the address with the most is closed: a correct client finishes in milliseconds. Thread-safe.
-     */
-    static final class PendingHandshakes {
-        private final int most;
-        private final WireCounters counters;
-        private final Map<Bytes, Set<Channel>> waiting = new LinkedHashMap<>();
-        private int size;
-
-        PendingHandshakes(int most, WireCounters counters) {
-            this.most = most;
-            this.counters = counters;
-        }
-
-        void enter(Channel channel) {
-            Channel closed = null;
-            synchronized (this) {
-                if (size >= most) {
-                    closed = oldestOfTheMost();
-                }
-                if (waiting.computeIfAbsent(source(channel), s -> new LinkedHashSet<>())
-                        .add(channel)) {
-                    size++;
-                }
-            }
-            if (closed != null) {
-                counters.evicted.increment();
-                closed.close();
-            }
-        }
-
-        private @Nullable Channel oldestOfTheMost() {
-            if (waiting.isEmpty()) {
-                return null;
-            }
-            Channel oldest = largest(waiting.values()).iterator().next();
-            leave(oldest);
-            return oldest;
-        }
-
-        synchronized void leave(Channel channel) {
-            Bytes source = source(channel);
-            Set<Channel> same = waiting.get(source);
-            if (same != null && same.remove(channel)) {
-                size--;
-                if (same.isEmpty()) {
-                    waiting.remove(source);
-                }
-            }
-        }
-
-        /** The address that identifies a host. A host has a whole /64 network of IPv6 addresses. */
-        static Bytes source(Channel channel) {
-            if (!(channel.remoteAddress() instanceof InetSocketAddress from) || from.getAddress() == null) {
-                return Bytes.EMPTY;
-            }
-            Bytes address = Bytes.wrap(from.getAddress().getAddress());
-            return address.length() == 16 ? address.slice(0, 8) : address;
-        }
-    }
-
     /** The purpose of a port: nodes or clients. Called on event loops. */
     interface PortRole {
-        /** Whether the key may use this port; checked before the hello is parsed. */
+        boolean forNodes();
+
+        /** Whether the key may use this port. */
         boolean enrolled(Bytes key);
 
         /**

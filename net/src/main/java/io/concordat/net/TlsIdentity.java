@@ -13,6 +13,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -55,7 +57,7 @@ public final class TlsIdentity {
             // When accepting, TLS proves possession of any Ed25519 key. The hello decides whose key it is, because a
             // REJECT
             // explains a refusal, and a TLS alert may get lost in a reset.
-            accepting = context(new EnrolledKeysTrust(null));
+            accepting = context(new EnrolledKeysTrust(false, null));
         } catch (GeneralSecurityException | IOException e) {
             throw unavailable(e);
         }
@@ -67,10 +69,18 @@ public final class TlsIdentity {
         return engine;
     }
 
-    /** For dialling the holder of {@code expected}. */
-    SSLEngine dialling(Bytes expected) {
+    /** For dialling the holder of one of the {@code expected} keys. */
+    SSLEngine dialling(Set<Bytes> expected) {
+        return dialling(new EnrolledKeysTrust(true, expected));
+    }
+
+    SSLEngine diallingAnyKey() {
+        return dialling(new EnrolledKeysTrust(true, null));
+    }
+
+    private SSLEngine dialling(TrustManager trust) {
         try {
-            return configured(context(new EnrolledKeysTrust(expected)).createSSLEngine(), true);
+            return configured(context(trust).createSSLEngine(), true);
         } catch (GeneralSecurityException e) {
             throw unavailable(e);
         }
@@ -108,21 +118,23 @@ public final class TlsIdentity {
     }
 
     /**
-     * Accepts a chain of exactly one certificate with an Ed25519 key, and only the expected key where one is expected.
+     * Accepts a chain of exactly one certificate with an Ed25519 key, and only an expected key where some are expected.
      * The handshake itself proves that the other side holds the private half. Extends the extended class because the
      * engine would wrap a plain one in checks of names and algorithms that are not ours.
      */
     static final class EnrolledKeysTrust extends X509ExtendedTrustManager {
-        private final @Nullable Bytes expected;
+        private final boolean dials;
+        private final @Nullable Set<Bytes> expected;
 
         /** {@code expected} null: any Ed25519 key; its owner is then decided at the hello. */
-        EnrolledKeysTrust(@Nullable Bytes expected) {
+        EnrolledKeysTrust(boolean dials, @Nullable Set<Bytes> expected) {
+            this.dials = dials;
             this.expected = expected;
         }
 
         private void check(X509Certificate @Nullable [] chain, boolean dialling) throws CertificateException {
-            if (dialling && expected == null) {
-                throw new CertificateException("no key is pinned for the node dialled"); // it would accept any node
+            if (dialling != dials || (expected != null && expected.isEmpty())) {
+                throw new CertificateException("no key is pinned for the node dialled");
             }
             if (chain == null || chain.length != 1) {
                 throw new CertificateException("expected a chain of one certificate");
@@ -131,9 +143,10 @@ public final class TlsIdentity {
             if (key.isEmpty()) {
                 throw new CertificateException("expected an Ed25519 key");
             }
-            if (expected != null && !key.get().equals(expected)) {
-                throw new CertificateException("expected key " + expected.toHex() + ", found "
-                        + key.get().toHex());
+            if (expected != null && !expected.contains(key.get())) {
+                String keys = expected.stream().map(Bytes::toHex).sorted().collect(Collectors.joining(" or "));
+                throw new CertificateException(
+                        "expected key " + keys + ", found " + key.get().toHex());
             }
         }
 

@@ -227,7 +227,9 @@ class FloodTest {
                 0,
                 Hello.NO_FACTS,
                 new TreeMap<>(),
-                cluster.client.publicKey());
+                cluster.client.publicKey(),
+                0,
+                false);
     }
 
     private static byte[] wire(Frame frame) {

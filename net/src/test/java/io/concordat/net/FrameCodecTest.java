@@ -115,10 +115,10 @@ class FrameCodecTest {
         EmbeddedChannel channel = new EmbeddedChannel(decoder);
         byte[] large = encode(Frame.of(Frame.Kind.PEER, 1, Bytes.EMPTY, Bytes.wrap(new byte[81])));
         assertThat(large).hasSize(101);
-        decoder.limit(101);
+        decoder.limit(() -> 101);
         channel.writeInbound(Unpooled.wrappedBuffer(large));
         assertThat((Object) channel.readInbound()).isNotNull();
-        decoder.limit(100);
+        decoder.limit(() -> 100);
         assertThatThrownBy(() -> channel.writeInbound(Unpooled.wrappedBuffer(large)))
                 .isInstanceOf(MalformedException.class);
     }

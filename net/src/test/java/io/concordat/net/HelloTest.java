@@ -39,7 +39,9 @@ class HelloTest {
             5,
             new PeerHello(new SignedStart(7, -6, Bytes.wrap(new byte[64])), new SignedStart(8, -9, Bytes.EMPTY)),
             AGREED,
-            Bytes.wrap(new byte[32]));
+            Bytes.wrap(new byte[32]),
+            9,
+            true);
 
     @Test
     void decodingReturnsWhatWasEncoded() throws MalformedException {

@@ -66,7 +66,9 @@ class HostilePortTest {
                     1,
                     Hello.NO_FACTS,
                     TestCluster.AGREED,
-                    cluster.admin.publicKey());
+                    cluster.admin.publicKey(),
+                    0,
+                    false);
             try (Socket socket = open(transport.clientAddress())) {
                 socket.getOutputStream().write(wire(hello.toFrame()));
                 byte[] answer = socket.getInputStream().readAllBytes();
@@ -267,7 +269,9 @@ class HostilePortTest {
                 0,
                 Hello.NO_FACTS,
                 new TreeMap<>(),
-                cluster.client.publicKey());
+                cluster.client.publicKey(),
+                0,
+                false);
     }
 
     private static int answerTo(InetSocketAddress port, byte[] opening) throws Exception {

@@ -195,7 +195,19 @@ class IdentityTest {
 
     private static Hello hello(int node, ConnectionRole role, Ed25519Key key) {
         return new Hello(
-                1, 1, TestCluster.CLUSTER, role, node, 2, Lane.CONTROL, 1, FACTS, TestCluster.AGREED, key.publicKey());
+                1,
+                1,
+                TestCluster.CLUSTER,
+                role,
+                node,
+                2,
+                Lane.CONTROL,
+                1,
+                FACTS,
+                TestCluster.AGREED,
+                key.publicKey(),
+                0,
+                false);
     }
 
     private static Hello with(
@@ -211,6 +223,8 @@ class IdentityTest {
                 hello.attempt(),
                 hello.facts(),
                 agreed,
-                hello.key());
+                hello.key(),
+                0,
+                false);
     }
 }

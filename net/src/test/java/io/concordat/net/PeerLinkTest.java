@@ -77,7 +77,19 @@ class PeerLinkTest {
         Bytes key = cluster.keys.get(1).publicKey();
         PeerHello facts = Recorder.facts(incarnation);
         Hello hello = new Hello(
-                1, 1, TestCluster.CLUSTER, ConnectionRole.PEER, 1, 2, lane, attempt, facts, TestCluster.AGREED, key);
+                1,
+                1,
+                TestCluster.CLUSTER,
+                ConnectionRole.PEER,
+                1,
+                2,
+                lane,
+                attempt,
+                facts,
+                TestCluster.AGREED,
+                key,
+                0,
+                false);
         return probe.dial(cluster.peerAddress(2), null, hello);
     }
 }

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -20,8 +21,7 @@ final class Probe implements AutoCloseable {
                 1,
                 TestCluster.CLUSTER,
                 TestCluster.AGREED,
-                security,
-                Limits.DEFAULTS,
+                new CurrentEpoch(1, Set.of(), security, Limits.DEFAULTS),
                 new WireCounters(),
                 SettingValues.AS_TEXT);
     }
@@ -42,7 +42,10 @@ final class Probe implements AutoCloseable {
         var bootstrap = loops.client().handler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                endpoint.dial(channel, pinned, new ClientHandshake(endpoint, hello, result));
+                endpoint.dial(
+                        channel,
+                        pinned == null ? Set.of() : Set.of(pinned),
+                        new ClientHandshake(endpoint, hello, result));
             }
         });
         loops.connect(bootstrap, target, cause -> result.refused(ClientHandshake.explain(cause)));

@@ -25,7 +25,7 @@ public final class EpochHistory {
     private static final int UPDATE_BYTES = 64 << 10;
 
     /** Bounds the work that one update causes. */
-    private static final int UPDATE_SIGNATURES = 256;
+    public static final int UPDATE_SIGNATURES = 256;
 
     private final Bytes cluster;
     private final Roster first;

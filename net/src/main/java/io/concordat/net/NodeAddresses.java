@@ -1,0 +1,81 @@
+package io.concordat.net;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.net.Enrolment.LastListing;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToIntFunction;
+
+/**
+ * Where to dial one kind of port. A local address replaces the agreed one, because a cluster that has moved has no
+ * quorum for a change. Thread-safe.
+ */
+final class NodeAddresses {
+    private final Map<Integer, InetSocketAddress> ofFile;
+    private final ToIntFunction<ClusterMember> port;
+    private final Map<Integer, InetSocketAddress> located = new ConcurrentHashMap<>();
+    private final Map<Integer, InetSocketAddress> reached = new ConcurrentHashMap<>();
+
+    /** {@code ofFile}: the addresses of epoch 0. Port 0 means that an address is not known. */
+    NodeAddresses(Map<Integer, InetSocketAddress> ofFile, ToIntFunction<ClusterMember> port) {
+        this.ofFile = Map.copyOf(ofFile);
+        this.port = port;
+    }
+
+    void locate(int node, InetSocketAddress address) {
+        if (address.getPort() != 0) {
+            located.put(node, address);
+        }
+    }
+
+    /** The next attempt begins with this address, if the node still has it. */
+    void reached(int node, InetSocketAddress address) {
+        reached.put(node, address);
+    }
+
+    /** In the order in which to try them; empty if none is known. */
+    List<InetSocketAddress> of(int node, Enrolment enrolment) {
+        InetSocketAddress local = located.get(node);
+        if (local != null) {
+            return List.of(local);
+        }
+        List<InetSocketAddress> candidates = new ArrayList<>();
+        EpochHistory history = enrolment.history();
+        LastListing listing = enrolment.listing(node);
+        if (history == null || listing == null) {
+            Optional.ofNullable(ofFile.get(node)).ifPresent(candidates::add);
+        } else {
+            InetSocketAddress agreed = address(listing.member());
+            candidates.add(agreed);
+            // Each cluster.toml may have its own address for a node. It stays valid until the node is moved.
+            InetSocketAddress own = ofFile.get(node);
+            boolean moved = history.roster(1)
+                    .member(node)
+                    .filter(early -> !same(address(early), agreed))
+                    .isPresent();
+            if (own != null && !moved && !same(own, agreed)) {
+                candidates.add(own);
+            }
+            candidates.removeIf(address -> history.roster().members().stream()
+                    .anyMatch(other -> other.node() != node && same(address(other), address)));
+        }
+        return candidates.stream()
+                .filter(address -> address.getPort() != 0)
+                .sorted(Comparator.comparing(address -> !address.equals(reached.get(node))))
+                .toList();
+    }
+
+    private InetSocketAddress address(ClusterMember member) {
+        return InetSocketAddress.createUnresolved(member.host(), port.applyAsInt(member));
+    }
+
+    private static boolean same(InetSocketAddress one, InetSocketAddress other) {
+        return one.getPort() == other.getPort() && one.getHostString().equals(other.getHostString());
+    }
+}
