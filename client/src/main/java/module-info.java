@@ -7,6 +7,8 @@ module io.concordat.client {
 
     exports io.concordat.client;
     exports io.concordat.client.internal to
+            io.concordat.node,
             io.concordat.remote,
-            io.concordat.services;
+            io.concordat.services,
+            io.concordat.simulation;
 }

@@ -5,6 +5,7 @@ module io.concordat.remote {
     requires io.concordat.net;
     requires io.concordat.pbft;
     requires io.concordat.raft;
+    requires org.slf4j;
     requires org.tomlj;
 
     exports io.concordat.remote;

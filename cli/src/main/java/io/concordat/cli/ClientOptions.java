@@ -93,7 +93,7 @@ public final class ClientOptions {
     private ClusterConnection connect(String identity) {
         Path directory = directory();
         ClusterFile facts = ClusterFile.read(directory.resolve(ClusterFile.NAME));
-        return ClusterConnection.open(facts, ClientFile.read(directory.resolve(identity)), group());
+        return ClusterConnection.open(directory, facts, ClientFile.read(directory.resolve(identity)), group());
     }
 
     public Path directory() {

@@ -44,9 +44,9 @@ public final class Administration {
      * wait.
      */
     public CompletableFuture<Long> saveSnapshot(int node, Duration timeout) {
-        if (node != 0 && !client.nodes().contains(node)) {
+        if (node != 0 && !client.allMembers().contains(node)) {
             return CompletableFuture.failedFuture(
-                    new ClientException(ErrorCode.NO_SUCH_NODE, "node " + node + " is none of " + client.nodes()));
+                    new ClientException(ErrorCode.NO_SUCH_NODE, "node " + node + " is none of " + client.allMembers()));
         }
         return Futures.map(ask(node, SNAPSHOT, node, timeout), Answer.AdminAnswer::index);
     }

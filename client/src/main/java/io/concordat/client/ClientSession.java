@@ -449,12 +449,35 @@ public final class ClientSession {
         goBack |= inFlight.removeIf(sent -> sent.connection() == connection);
         overdue.removeIf(sent -> sent.connection() == connection);
         control.connectionLost(connection);
+        identify();
+        pump();
+    }
+
+    /** Nodes send events and late results over the connection that the session has used last in their epoch. */
+    void identify() {
         if (awaitsEvents || client.setup.replies().everyMember()) {
-            // Nodes send events and late results over the connection that the session used last. It must use the new
-            // one.
             control.keepAliveNow();
         }
-        pump();
+    }
+
+    /** The next {@link #pump} sends again all that is in flight. It may have been executed in the old epoch. */
+    void epochBegan() {
+        overdue.addAll(inFlight);
+        inFlight.clear();
+        goBack = true;
+        control.nothingUnderWay();
+        identify();
+        useLimits();
+    }
+
+    void useLimits() {
+        Limits limits = client.setup.limits();
+        submissions.drain(this::enqueue);
+        delivery.deliver(window.use(
+                limits,
+                new Outcome.Refused(
+                        ErrorCode.MALFORMED.name(),
+                        "the command does not fit a bundle; limits.bundle-bytes is now " + limits.bundleBytes())));
     }
 
     private void tick() {

@@ -1,6 +1,8 @@
 package io.concordat.client;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
@@ -44,16 +46,25 @@ public record ClientSetup(
         }
     }
 
+    /** The same client in an epoch after the first. */
+    ClientSetup in(Roster roster, Limits ofEpoch) {
+        return new ClientSetup(
+                cluster,
+                group,
+                roster.voters().stream().map(ClusterMember::node).toList(),
+                clientKey,
+                signer,
+                dialer,
+                runtime,
+                callbacks,
+                ofEpoch,
+                timeouts,
+                roster.byzantine() ? ReplyRule.MATCHING : ReplyRule.LEADER);
+    }
+
     /** How many nodes may fail while the group continues. */
     int toleratedFaults() {
         return (nodes.size() - 1) / (replies.everyMember() ? 3 : 2);
-    }
-
-    /** Throws {@link IllegalArgumentException} for an unknown node. */
-    void mustKnow(int node) {
-        if (!nodes.contains(node)) {
-            throw new IllegalArgumentException("node " + node + " is none of " + nodes);
-        }
     }
 
     /**

@@ -2,12 +2,20 @@ package io.concordat.client;
 
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.NodeOperations;
 import io.concordat.client.Messages.Answer;
 import io.concordat.client.QuorumConnection.MemberDialer;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.UserCode;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.HostRuntime;
@@ -19,23 +27,32 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client of one group. It finds the leader, keeps one connection per node for all its sessions, reads, and asks nodes
- * for their status.
+ * for their status. It follows the cluster from epoch to epoch, and accepts results only from the voters of the newest
+ * epoch that it has verified.
  *
  * <p>Thread-safe; nothing here blocks. All state is confined to one loop. The callbacks executor completes the futures.
  */
 public final class ClusterClient implements AutoCloseable {
     private static final int NONCE_BYTES = 16;
 
-    final ClientSetup setup;
+    /** With the voters, the limits and the reply rule of {@link #epoch}. */
+    volatile ClientSetup setup;
+
     final Loop loop;
     final Clock clock;
     final RandomSource random;
@@ -44,10 +61,17 @@ public final class ClusterClient implements AutoCloseable {
     final ConnectionErrors errors;
     final CloseHooks services = new CloseHooks();
     private final SortedMap<Integer, Connection> connections = new TreeMap<>();
-    private final SortedMap<Integer, ErrorCode> rejections = new TreeMap<>();
+    private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
     private final Map<Bytes, ClientSession> sessions = new LinkedHashMap<>();
     private final IdempotentRequests calls;
-    private final @Nullable MemberDialer members;
+    private @Nullable MemberDialer members;
+    private final @Nullable KnownEpochs known;
+    private final @Nullable EpochFollower follower;
+    private final Runnable stopListening;
+    private long epoch;
+    /** An epoch that the group has certainly reached. It may be one behind group 0. */
+    private volatile long reachedEpoch;
+
     private final WakeUp wakeUp;
     /** The newest log index that enough nodes have confirmed. */
     private long provedIndex;
@@ -56,18 +80,84 @@ public final class ClusterClient implements AutoCloseable {
     /** The client is about to close, so it opens no further session. */
     boolean leaving;
 
-    /** Starts a loop. Nodes are dialled at the first request. */
+    /** Starts a loop. Nodes are dialled at the first request. This client keeps the members of {@code setup}. */
     public ClusterClient(ClientSetup setup) {
+        this(setup, Optional.empty());
+    }
+
+    /**
+     * A client that follows changes of the cluster. {@code setup} describes epoch 0. Its dialer must reach the members
+     * of each epoch that {@code epochs} learns.
+     */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public ClusterClient(ClientSetup setup, KnownEpochs epochs) {
+        this(setup, Optional.of(epochs));
+    }
+
+    private ClusterClient(ClientSetup first, Optional<KnownEpochs> epochs) {
+        this.known = epochs.orElse(null);
+        ClientSetup setup = first;
+        if (known != null) {
+            EpochHistory history = known.history();
+            setup = setupIn(first, known, history);
+            this.epoch = history.epoch();
+            this.reachedEpoch = Math.max(0, epoch - 1);
+        }
         this.setup = setup;
         this.loop = setup.runtime().newLastingLoop("client");
         this.clock = setup.runtime().clock();
         this.random = setup.runtime().random().split();
         this.finder = new LeaderFinder(setup.nodes(), setup.timeouts(), random.split());
         this.flow = new FlowControl(loop, setup.limits());
-        this.errors = new ConnectionErrors(setup);
+        this.errors = new ConnectionErrors(setup, known != null);
         this.wakeUp = new WakeUp(loop, clock, this::pump);
         this.calls = new IdempotentRequests(this, new Backoff(setup.timeouts().firstBackoff(), random));
         this.members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
+        Backoff pauses = new Backoff(setup.timeouts().firstBackoff(), random);
+        this.follower = known == null ? null : new EpochFollower(known, new AskedNodes(), loop, clock, pauses);
+        this.stopListening = known == null ? () -> {} : known.listen(longer -> loop.execute(this::enterNewestEpoch));
+    }
+
+    private static ClientSetup setupIn(ClientSetup earlier, KnownEpochs known, EpochHistory history) {
+        Configuration configuration = history.configuration();
+        return history.epoch() == 0
+                ? earlier
+                : earlier.in(history.roster(), configuration == null ? earlier.limits() : known.limits(configuration));
+    }
+
+    /** The newest epoch that this client has verified. */
+    public long epoch() {
+        return known == null ? 0 : known.history().epoch();
+    }
+
+    /** The verified epochs of group 0. Throws {@link IllegalStateException} if this client does not follow them. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public EpochHistory history() {
+        return known().history();
+    }
+
+    /**
+     * Calls {@code listener} with the configuration of later epochs, on the callbacks executor. It may skip an epoch.
+     * The result ends the calls.
+     */
+    public AutoCloseable onEpoch(Consumer<Configuration> listener) {
+        return known().listen(longer -> {
+            Configuration configuration = longer.configuration();
+            if (configuration != null) {
+                deliver(() -> UserCode.run("A listener for epochs", () -> listener.accept(configuration)));
+            }
+        })::run;
+    }
+
+    KnownEpochs known() {
+        if (known == null) {
+            throw new IllegalStateException("this client was made without the epochs of its cluster");
+        }
+        return known;
+    }
+
+    EpochFollower follower() {
+        return Objects.requireNonNull(follower);
     }
 
     /** As {@link #openSession(Duration, Duration, ClientSession.Listener)}, for a session without events. */
@@ -116,7 +206,7 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private ClientSession startSession(
-            @Nullable Bytes known,
+            @Nullable Bytes nonce,
             Duration timeToLive,
             Duration timeout,
             ClientSession.Listener listener,
@@ -131,44 +221,63 @@ public final class ClusterClient implements AutoCloseable {
             if (closed || leaving) {
                 session.end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), "the client is closed"));
             } else {
-                start(session, known);
+                start(session, nonce);
                 session.pump();
             }
         });
         return session;
     }
 
-    private void start(ClientSession session, @Nullable Bytes known) {
-        Bytes nonce = known == null ? Bundle.nonce(provedIndex, random.nextLong()) : known;
-        sessions.put(session.start(nonce, known != null), session);
+    private void start(ClientSession session, @Nullable Bytes given) {
+        Bytes nonce = given == null ? Bundle.nonce(provedIndex, random.nextLong()) : given;
+        sessions.put(session.start(nonce, given != null), session);
+        session.useLimits();
     }
 
     /** Reads linearizably at the leader. The query is repeated until it is answered, because it changes nothing. */
     public CompletableFuture<Outcome> query(Bytes query, Duration timeout) {
-        if (members != null && query.length() > setup.limits().bundleBytes()) {
+        return query(query, 0, timeout);
+    }
+
+    /**
+     * Reads linearizably at {@code node}. A follower asks the leader for the commit index and answers from its own
+     * state. With {@code node} 0, under PBFT, and for a node that no longer votes, this is {@link #query(Bytes,
+     * Duration)}.
+     */
+    public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
+        boolean ordered = setup.replies().everyMember();
+        if (ordered && query.length() > setup.limits().bundleBytes()) {
             return CompletableFuture.completedFuture(new Outcome.Refused(
                     ErrorCode.MALFORMED.name(),
                     "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
                             + setup.limits().bundleBytes()));
         }
+        if (node != 0 && !ordered) {
+            mustKnow(node);
+        }
         long by = deadline(timeout);
-        IdempotentRequests.FrameFactory question = members == null
-                ? id -> Messages.query(setup.group(), id, query, timeoutMillis(by), false)
-                : id -> Messages.ordered(this, id, query, timeoutMillis(by));
-        return outcome(ask(0, by, question));
+        IdempotentRequests.FrameFactory question = id -> members == null
+                ? Messages.query(setup.group(), id, query, timeoutMillis(by), node != 0)
+                : Messages.ordered(this, id, query, timeoutMillis(by));
+        return outcome(ask(node, by, question));
     }
 
-    /**
-     * Reads linearizably at {@code node}. A follower asks the leader for the commit index and answers from its own
-     * state. With {@code node} 0, and under PBFT, this is {@link #query(Bytes, Duration)}.
-     */
-    public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
-        if (node == 0 || members != null) {
-            return query(query, timeout);
+    /** A member may be removed at any time, so only a number that never was one is a mistake of the caller. */
+    private void mustKnow(int node) {
+        if (!allMembers().contains(node)
+                && !anyEpochSince(0, roster -> roster.member(node).isPresent())) {
+            throw new IllegalArgumentException("node " + node + " is none of " + allMembers());
         }
-        setup.mustKnow(node);
-        long by = deadline(timeout);
-        return outcome(ask(node, by, id -> Messages.query(setup.group(), id, query, timeoutMillis(by), true)));
+    }
+
+    private boolean anyEpochSince(long first, Predicate<Roster> test) {
+        if (known == null) {
+            return false;
+        }
+        EpochHistory history = known.history();
+        return LongStream.rangeClosed(first, history.epoch())
+                .mapToObj(history::roster)
+                .anyMatch(test);
     }
 
     private static CompletableFuture<Outcome> outcome(CompletableFuture<Answer> answer) {
@@ -180,7 +289,7 @@ public final class ClusterClient implements AutoCloseable {
      * state hash at exactly that index. Fails with {@link ClientException} as soon as the node is found unreachable.
      */
     public CompletableFuture<StatusReply> status(int node, long atIndex, Duration wait, Duration timeout) {
-        setup.mustKnow(node);
+        mustKnow(node);
         int waitMillis = (int) Math.min(Integer.MAX_VALUE, Durations.nanos(wait) / 1_000_000);
         return ask(node, deadline(timeout), id -> Messages.status(setup.group(), id, atIndex, waitMillis))
                 .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
@@ -194,6 +303,11 @@ public final class ClusterClient implements AutoCloseable {
     /** By how much a deadline in cluster time may come early, besides the drift between clocks: {@link ReplyRule}. */
     public long surplusNanos() {
         return setup.replies().surplusNanos();
+    }
+
+    LongSupplier surplusFromNow() {
+        long first = reachedEpoch;
+        return () -> anyEpochSince(first, Roster::byzantine) ? ReplyRule.MATCHING.surplusNanos() : surplusNanos();
     }
 
     /** The longest time to live of a session: {@code limits.session-life-seconds}. */
@@ -216,8 +330,18 @@ public final class ClusterClient implements AutoCloseable {
         return setup.callbacks();
     }
 
+    /** The voters of the newest known epoch. */
     public List<Integer> nodes() {
-        return setup.nodes();
+        return epoch() == 0
+                ? setup.nodes()
+                : history().roster().voters().stream().map(ClusterMember::node).toList();
+    }
+
+    /** The voters and the learners of the newest known epoch. */
+    public List<Integer> allMembers() {
+        return epoch() == 0
+                ? setup.nodes()
+                : history().roster().members().stream().map(ClusterMember::node).toList();
     }
 
     /**
@@ -233,6 +357,7 @@ public final class ClusterClient implements AutoCloseable {
     void closeNow() {
         if (!closed) {
             closed = true;
+            stopListening.run();
             endAll(ErrorCode.NO_QUORUM, "the client was closed");
             List.copyOf(connections.values()).forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
             wakeUp.cancel();
@@ -254,15 +379,48 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     CompletableFuture<Answer> ask(int node, long deadline, IdempotentRequests.FrameFactory question) {
+        return ask(new IdempotentRequests.Request(node, deadline, question, false));
+    }
+
+    CompletableFuture<Answer> ask(IdempotentRequests.Request request) {
         CompletableFuture<Answer> result = new CompletableFuture<>();
-        loop.execute(() -> {
-            if (closed) {
-                calls.fail(result, ErrorCode.NO_QUORUM, "the client is closed");
-            } else {
-                calls.ask(node, deadline, question, result);
-            }
-        });
+        loop.execute(() -> calls.ask(request, result));
         return result;
+    }
+
+    /** One attempt at one node, for the client itself. It completes on the loop. */
+    CompletableFuture<Answer> askOnce(int node, IdempotentRequests.FrameFactory question) {
+        return ask(new IdempotentRequests.Request(node, now() + setup.timeouts().attempt(), question, true));
+    }
+
+    /** One of {@link NodeOperations}, as {@link #askOnce}. */
+    CompletableFuture<Answer.AdminAnswer> operation(int node, int operation, Bytes question) {
+        return Futures.map(
+                askOnce(node, id -> Messages.operation(setup.group(), id, operation, question)),
+                Answer.AdminAnswer.class::cast);
+    }
+
+    private final class AskedNodes implements EpochFollower.Nodes {
+        @Override
+        public CompletableFuture<StatusReply> status(int node) {
+            // This index is never reached, so the node does not hash its state.
+            return askOnce(node, id -> Messages.status(setup.group(), id, Long.MAX_VALUE, 0))
+                    .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
+        }
+
+        @Override
+        public CompletableFuture<Bytes> epochsAfter(int node, long last) {
+            Bytes question = new ByteWriter(8).u64(last).toBytes();
+            return operation(node, NodeOperations.EPOCHS, question).thenApply(answer -> {
+                answer.failure().orThrow();
+                return answer.payload();
+            });
+        }
+
+        @Override
+        public void unproved(int node, String why) {
+            errors.failed(node, ErrorCode.WRONG_CONFIGURATION, why);
+        }
     }
 
     // Package-private methods run on the loop, except deadline() and deliver().
@@ -301,6 +459,9 @@ public final class ClusterClient implements AutoCloseable {
     /** A connection to the presumed leader, or null while there is none. Sessions are pumped when there is one. */
     @Nullable
     Connection leader() {
+        if (follower != null) {
+            follower.waiting();
+        }
         if (now() < finder.readyAt()) {
             wakeUp.by(finder.readyAt());
             return null;
@@ -314,9 +475,9 @@ public final class ClusterClient implements AutoCloseable {
     /** An open connection to {@code node}. Returns null after dialling a new one. */
     @Nullable
     Connection connection(int node) {
-        Connection known = connections.get(node);
-        if (known != null) {
-            return known.open() ? known : null;
+        Connection existing = connections.get(node);
+        if (existing != null) {
+            return existing.open() ? existing : null;
         }
         Connection dialled = new Connection(node, this);
         connections.put(node, dialled);
@@ -366,7 +527,7 @@ public final class ClusterClient implements AutoCloseable {
     void opened(Connection connection) {
         rejections.remove(connection.node());
         errors.opened(connection.node());
-        if (members != null) {
+        if (members != null && setup.nodes().contains(connection.node())) {
             members.opened(connection.node());
             // The new connection has not carried the sessions yet: they must identify themselves on it.
             List.copyOf(sessions.values()).forEach(session -> session.connectionLost(connection));
@@ -388,7 +549,7 @@ public final class ClusterClient implements AutoCloseable {
                 : setup.timeouts().longestBackoff();
         if (members == null) {
             finder.unreachable(connection.node(), now(), longestPause);
-        } else {
+        } else if (setup.nodes().contains(connection.node())) {
             members.lost(connection.node(), longestPause);
         }
         calls.lost(connection.node(), connection, error, message);
@@ -396,16 +557,98 @@ public final class ClusterClient implements AutoCloseable {
             sessions().forEach(session -> session.connectionLost(connection));
         }
         if (error.outcome() == ErrorCode.Outcome.REFUSED && !error.retryable()) {
-            rejections.put(connection.node(), error);
-            if (rejections.size() == setup.nodes().size()) {
-                // All nodes reject this client. The caller gets the reason now, not a timeout later.
-                endAll(error, message);
-            }
+            rejections.put(connection.node(), new Rejection(error, message));
         }
+        endIfRejected();
         pumpLater();
     }
 
-    void answered(Connection connection, Answer answer) {
+    private record Rejection(ErrorCode code, String message) {}
+
+    /** If a quorum rejects this client and the other voters are down, callers get the reason now, not a timeout. */
+    private void endIfRejected() {
+        rejections.keySet().retainAll(setup.nodes());
+        int voters = setup.nodes().size();
+        if (rejections.size() == voters
+                || (rejections.size() >= voters - setup.toleratedFaults() && errors.allFailed())) {
+            Rejection first = rejections.values().iterator().next();
+            endAll(first.code, errors.withAdvice(first.message));
+        }
+    }
+
+    /** Runs after {@link #known} has grown. */
+    private void enterNewestEpoch() {
+        if (known == null || closed) {
+            return;
+        }
+        EpochHistory history = known.history();
+        setup = setupIn(setup, known, history);
+        flow.use(setup.limits());
+        if (history.epoch() == epoch) {
+            sessions().forEach(ClientSession::useLimits);
+            return;
+        }
+        epoch = history.epoch();
+        reachedEpoch = Math.max(reachedEpoch, epoch - 1);
+        if (members != null) {
+            members.stop();
+        }
+        // Answers of the old epoch are discarded with its quorum connection, so they never count with new ones.
+        members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
+        errors.use(setup);
+        rejections.clear();
+        finder.restart(setup.nodes(), now());
+        calls.epochBegan();
+        sessions().forEach(ClientSession::epochBegan);
+        for (Connection connection : List.copyOf(connections.values())) {
+            if (history.roster().member(connection.node()).isEmpty()) {
+                connection.drop(ErrorCode.NO_SUCH_NODE.name(), "node " + connection.node() + " is no longer a member");
+            } else if (connection.missedEvents) {
+                connection.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
+            }
+        }
+        pump();
+    }
+
+    /** {@code named}: the epoch in which the node says that it has given the answer. */
+    void answered(Connection connection, Answer answer, long named) {
+        if (follower == null) {
+            count(connection, answer);
+            return;
+        }
+        if (named > epoch && epoch() > epoch) {
+            enterNewestEpoch();
+        }
+        follower.named(connection.node(), named);
+        if (answer instanceof Answer.OwnStatement) {
+            accepted(connection, answer);
+        } else if (named > epoch) {
+            // All else is sent again when the epoch is verified.
+            connection.missedEvents |= answer instanceof Answer.SessionEvents;
+        } else if (setup.nodes().contains(connection.node())) {
+            answeredByVoter(connection, answer, named == epoch);
+        }
+    }
+
+    private void answeredByVoter(Connection connection, Answer answer, boolean inThisEpoch) {
+        if (!inThisEpoch) {
+            // Under the rule of an earlier epoch, one member or a retired key could make a result.
+            Answer again = answer.outdated();
+            if (again != null) {
+                count(connection, again);
+            }
+            return;
+        }
+        if (answer.refusal() != null && connection.refusedIn < epoch) {
+            // The node may have entered the epoch after the sessions identified themselves.
+            connection.refusedIn = epoch;
+            sessions.values().forEach(ClientSession::identify);
+            pumpLater();
+        }
+        count(connection, answer);
+    }
+
+    private void count(Connection connection, Answer answer) {
         if (members == null || answer instanceof Answer.OwnStatement) {
             accepted(connection, answer);
         } else if (answer instanceof Answer.Named || isExpected(answer)) {
@@ -420,6 +663,13 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private void accepted(Connection connection, Answer answer) {
+        Answer.Failure refusal = answer.refusal();
+        if (follower != null && !(answer instanceof Answer.OwnStatement) && (refusal == null || refusal.isBusy())) {
+            follower.served();
+            if (reachedEpoch != epoch) {
+                reachedEpoch = epoch;
+            }
+        }
         if (answer instanceof Answer.Named named) {
             calls.answered(connection, named.id(), answer);
         } else {

@@ -25,7 +25,7 @@ final class CommandWindow {
     /** Counted for each command besides its bytes, so that empty commands are bounded too. */
     static final int OVERHEAD = 64;
 
-    private final Limits limits;
+    private Limits limits;
     private final AtomicLong held;
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
     private @Nullable PendingCommand[] ring = new PendingCommand[64];
@@ -46,6 +46,16 @@ final class CommandWindow {
     CommandWindow(Limits limits, AtomicLong held) {
         this.limits = limits;
         this.held = held;
+    }
+
+    /** The limits of a new epoch. Returns the waiting commands that no longer fit a bundle, with {@code tooLong}. */
+    List<PendingCommand> use(Limits other, Outcome.Refused tooLong) {
+        limits = other;
+        List<PendingCommand> decided = new ArrayList<>();
+        queue.stream()
+                .filter(command -> command.bytes.length() > other.bundleBytes() - 4)
+                .forEach(command -> command.decide(tooLong, decided));
+        return decided;
     }
 
     void enqueue(PendingCommand command) {

@@ -26,6 +26,11 @@ class Connection implements ClientDialer.Listener {
     private ClientDialer.@Nullable Link link;
     private boolean ended;
 
+    /** Events of an epoch that was not verified yet have been discarded. Only a new connection brings them again. */
+    boolean missedEvents;
+    /** The newest epoch in which the node has refused something. At its first refusal, it has dropped all routes. */
+    long refusedIn;
+
     Connection(int node, ClusterClient client) {
         this.node = node;
         this.client = client;
@@ -84,14 +89,14 @@ class Connection implements ClientDialer.Listener {
         if (rejected) {
             return;
         }
-        Answer answer;
+        Messages.Received received;
         try {
-            answer = Answer.decode(frame, client.setup.limits());
+            received = Answer.decode(frame, client.setup.limits());
         } catch (MalformedException e) {
             reject(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
             return;
         }
-        long weight = frame.length() + (long) OVERHEAD * answer.parts();
+        long weight = frame.length() + (long) OVERHEAD * received.answer().parts();
         if (waiting.getAndAdd(weight) > 4L * client.setup.limits().connectionOutboundBytes()) {
             reject(ErrorCode.CONNECTION_LOST, "node " + node + " sends more than this client can process");
             return;
@@ -99,7 +104,7 @@ class Connection implements ClientDialer.Listener {
         client.loop.executeHereWhenIdle(() -> {
             waiting.addAndGet(-weight);
             if (!ended) {
-                client.answered(this, answer);
+                client.answered(this, received.answer(), received.epoch());
             }
         });
     }

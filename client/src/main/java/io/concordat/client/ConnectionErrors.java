@@ -2,6 +2,7 @@ package io.concordat.client;
 
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -13,16 +14,31 @@ final class ConnectionErrors {
     private static final int LONGEST_MESSAGE = 300;
 
     private final Clock clock;
-    private final int witnesses;
-    private final int tolerated;
+    private final boolean followsEpochs;
+    private List<Integer> voters = List.of();
+    private int witnesses;
+    private int tolerated;
     private final SortedMap<Integer, Failure> last = new TreeMap<>();
 
     private record Failure(ErrorCode code, String message, long at) {}
 
-    ConnectionErrors(ClientSetup setup) {
+    ConnectionErrors(ClientSetup setup, boolean followsEpochs) {
         this.clock = setup.runtime().clock();
-        this.witnesses = setup.replies().matchingReplies(setup.nodes().size());
-        this.tolerated = setup.toleratedFaults();
+        this.followsEpochs = followsEpochs;
+        use(setup);
+    }
+
+    /** Only the voters of the present epoch count. */
+    void use(ClientSetup setup) {
+        voters = setup.nodes();
+        witnesses = setup.replies().matchingReplies(voters.size());
+        tolerated = setup.toleratedFaults();
+        last.keySet().retainAll(voters);
+    }
+
+    /** Whether no voter could be reached lately. */
+    boolean allFailed() {
+        return recent().size() == voters.size();
     }
 
     void opened(int node) {
@@ -30,6 +46,9 @@ final class ConnectionErrors {
     }
 
     void failed(int node, ErrorCode code, String message) {
+        if (!voters.contains(node)) {
+            return;
+        }
         Failure before = recent().get(node);
         // A node with too many clients also cuts handshakes short. That must not hide the limit that it has named.
         if (before == null || before.code != ErrorCode.BUSY || code != ErrorCode.CONNECTION_LOST) {
@@ -59,7 +78,14 @@ final class ConnectionErrors {
         StringBuilder text = new StringBuilder(message);
         recent().forEach((node, failure) ->
                 text.append("; node ").append(node).append(": ").append(failure.message));
-        return text.toString();
+        return withAdvice(text.toString());
+    }
+
+    String withAdvice(String message) {
+        return followsEpochs && allFailed() && !busy()
+                ? message + "; if all these members have been replaced, copy the file epochs of a present one to the"
+                        + " directory of cluster.toml"
+                : message;
     }
 
     private SortedMap<Integer, Failure> recent() {

@@ -22,7 +22,7 @@ final class FlowControl {
     private static final int MAX_TOKENS = 20 * RETRY_COST;
 
     private final Loop loop;
-    private final long most;
+    private long most;
     private final Set<ClientSession> waiting = new LinkedHashSet<>();
     private final LongAdder busyAnswers = new LongAdder();
     private long inFlight;
@@ -33,7 +33,11 @@ final class FlowControl {
     /** The bound is four batches; one bundle may exceed it. */
     FlowControl(Loop loop, Limits limits) {
         this.loop = loop;
-        this.most = BATCHES_IN_FLIGHT * limits.batchBytes();
+        use(limits);
+    }
+
+    void use(Limits limits) {
+        most = BATCHES_IN_FLIGHT * limits.batchBytes();
     }
 
     /** Whether {@code session} may send a bundle now. If not, it is pumped when its turn comes. */

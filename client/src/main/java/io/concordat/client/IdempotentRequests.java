@@ -7,6 +7,7 @@ import io.concordat.transport.Frame;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +25,10 @@ final class IdempotentRequests {
     private final WakeUp wakeUp;
 
     private static final class Call {
-        final int node;
-        final Frame frame;
-        final long deadline;
+        final Request request;
         final CompletableFuture<Answer> future;
+        int node;
+        Frame frame;
 
         @Nullable
         Connection asked;
@@ -39,15 +40,22 @@ final class IdempotentRequests {
         /** The last answer, if it has asked for a later retry. */
         Answer.@Nullable Failure busy;
 
-        Call(int node, Frame frame, long deadline, CompletableFuture<Answer> future) {
+        Call(Request request, Frame frame, CompletableFuture<Answer> future) {
+            this.request = request;
             this.future = future;
-            this.node = node;
+            this.node = request.node;
             this.frame = frame;
-            this.deadline = deadline;
         }
     }
 
-    /** Creates the frame of a request with this id. */
+    /**
+     * @param node 0 for the leader
+     * @param own whether the client asks for itself. Such a request takes the first answer of a given node, completes
+     *     on the loop, and is not limited, so that callbacks and reads of users cannot hold up a change of epoch
+     */
+    record Request(int node, long deadline, FrameFactory question, boolean own) {}
+
+    /** Creates the frame of a request with this id, again in each epoch. */
     interface FrameFactory {
         Frame frame(long id);
     }
@@ -58,18 +66,16 @@ final class IdempotentRequests {
         this.wakeUp = new WakeUp(client.loop, client.clock, this::tick);
     }
 
-    /** Sends a request to {@code node}, 0 for the leader. {@code result} fails only with {@link ClientException}. */
-    void ask(int node, long deadline, FrameFactory question, CompletableFuture<Answer> result) {
-        Call call = new Call(node, question.frame(++lastId), deadline, result);
-        if (call.frame.length() > client.setup.limits().clientFrameBytes()) {
-            // The node would close the connection, which other calls use too.
-            fail(
-                    result,
-                    ErrorCode.MALFORMED,
-                    "a request of " + call.frame.length() + " bytes is too long; a node takes "
-                            + client.setup.limits().clientFrameBytes());
-        } else if (calls.size() >= client.setup.limits().pendingReads()) {
-            fail(result, ErrorCode.BUSY, calls.size() + " requests are unanswered; see limits.pending-reads");
+    /** {@code result} fails only with {@link ClientException}. */
+    void ask(Request request, CompletableFuture<Answer> result) {
+        Call call = new Call(request, request.question.frame(++lastId), result);
+        route(call);
+        if (client.isClosed()) {
+            fail(call, ErrorCode.NO_QUORUM, "the client is closed");
+        } else if (isTooLong(call)) {
+            failTooLong(call);
+        } else if (!request.own && calls.size() >= client.setup.limits().pendingReads()) {
+            fail(call, ErrorCode.BUSY, calls.size() + " requests are unanswered; see limits.pending-reads");
         } else {
             long id = lastId;
             calls.put(id, call);
@@ -79,7 +85,45 @@ final class IdempotentRequests {
                 }
             });
             send(call);
-            wakeUp.by(deadline);
+            wakeUp.by(request.deadline);
+        }
+    }
+
+    /** The node would close the connection, which other calls use too. */
+    private boolean isTooLong(Call call) {
+        return call.frame.length() > client.setup.limits().clientFrameBytes();
+    }
+
+    private void failTooLong(Call call) {
+        fail(
+                call,
+                ErrorCode.MALFORMED,
+                "a request of " + call.frame.length() + " bytes is too long; a node takes "
+                        + client.setup.limits().clientFrameBytes());
+    }
+
+    /** A read goes to the leader if its node cannot answer it in this epoch. */
+    private void route(Call call) {
+        boolean read = call.frame.kind() == Frame.Kind.QUERY;
+        if (read ? !client.setup.nodes().contains(call.node) : call.frame.kind() == Frame.Kind.BUNDLE) {
+            call.node = 0;
+        }
+    }
+
+    /** The next {@link #pump} sends again what the group has to answer, in the form that its protocol needs. */
+    void epochBegan() {
+        for (Map.Entry<Long, Call> each : List.copyOf(new TreeMap<>(calls).entrySet())) {
+            Call call = each.getValue();
+            if (call.node == 0 || call.frame.kind() == Frame.Kind.QUERY) {
+                call.frame = call.request.question.frame(each.getKey());
+                call.asked = null;
+                call.pausedUntil = Long.MIN_VALUE;
+                route(call);
+                if (isTooLong(call)) {
+                    calls.remove(each.getKey());
+                    failTooLong(call);
+                }
+            }
         }
     }
 
@@ -113,14 +157,14 @@ final class IdempotentRequests {
             return;
         }
         Answer.Failure failure = failureOf(answer);
-        if (failure != null) {
+        if (failure != null && !(call.request.own && call.node != 0)) {
             if (!failure.none() && retry(call, from, failure)) {
                 return;
             }
             client.finder.leads(from.node());
         }
         calls.remove(id);
-        client.deliver(() -> call.future.complete(answer));
+        finish(call, () -> call.future.complete(answer));
     }
 
     /** Some kinds of answers need no confirmation. One Byzantine member must not end other requests with them. */
@@ -178,7 +222,7 @@ final class IdempotentRequests {
             Call call = all.next();
             if (call.node == node) {
                 all.remove();
-                fail(call.future, code, message);
+                fail(call, code, message);
             } else if (call.asked == connection) {
                 call.asked = null;
             }
@@ -191,7 +235,7 @@ final class IdempotentRequests {
         for (Iterator<Call> all = calls.values().iterator(); all.hasNext(); ) {
             Call call = all.next();
             Connection asked = call.asked;
-            if (call.deadline <= now) {
+            if (call.request.deadline <= now) {
                 all.remove();
                 timedOut(call);
             } else if (call.node == 0 && asked != null && call.giveUpAt <= now) {
@@ -205,7 +249,7 @@ final class IdempotentRequests {
             boolean paused = call.asked == null && call.pausedUntil > now;
             boolean attempted = call.node == 0 && call.asked != null && call.giveUpAt > now;
             long attempt = paused ? call.pausedUntil : attempted ? call.giveUpAt : Long.MAX_VALUE;
-            wakeUp.by(Math.min(call.deadline, attempt));
+            wakeUp.by(Math.min(call.request.deadline, attempt));
         }
     }
 
@@ -230,18 +274,26 @@ final class IdempotentRequests {
                     ? "too few members answered in time"
                     : "node " + asked.node() + " did not answer in time";
         }
-        fail(call.future, code, client.errors.explain(why));
+        fail(call, code, client.errors.explain(why));
     }
 
     /** Fails all requests. */
     void close(ErrorCode code, String why) {
         List<Call> left = List.copyOf(calls.values());
         calls.clear();
-        left.forEach(call -> fail(call.future, code, why));
+        left.forEach(call -> fail(call, code, why));
         wakeUp.cancel();
     }
 
-    void fail(CompletableFuture<Answer> result, ErrorCode code, String message) {
-        client.deliver(() -> result.completeExceptionally(new ClientException(code, message)));
+    private void fail(Call call, ErrorCode code, String message) {
+        finish(call, () -> call.future.completeExceptionally(new ClientException(code, message)));
+    }
+
+    private void finish(Call call, Runnable completion) {
+        if (call.request.own) {
+            client.loop.execute(completion);
+        } else {
+            client.deliver(completion);
+        }
     }
 }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * while, because followers name a crashed leader until their election timeout. Confined to the client's loop.
  */
 final class LeaderFinder {
-    private final List<Integer> nodes;
+    private List<Integer> nodes;
     private final ClientSetup.Timeouts timeouts;
     private final Backoff backoff;
     private final SortedMap<Integer, Long> suspectedUntil = new TreeMap<>();
@@ -24,6 +24,17 @@ final class LeaderFinder {
         this.timeouts = timeouts;
         this.backoff = new Backoff(timeouts.firstBackoff(), random);
         this.candidate = nodes.get((int) random.nextLong(nodes.size()));
+    }
+
+    /** A new epoch has begun. The last leader is tried first, and at once. */
+    void restart(List<Integer> voters, long now) {
+        nodes = voters;
+        failures = 0;
+        readyAt = Long.MIN_VALUE;
+        suspectedUntil.keySet().retainAll(voters);
+        if (!voters.contains(candidate)) {
+            candidate = after(candidate, now);
+        }
     }
 
     /** The node to try next. */

@@ -78,7 +78,12 @@ public final class MemberStatus {
         return reply.getRole();
     }
 
-    /** Raft's term, PBFT's view. */
+    /** The epoch in which the member's group runs. */
+    public long epoch() {
+        return reply.getEpoch();
+    }
+
+    /** Raft's term, PBFT's view. Both begin again in each epoch. */
     public long term() {
         return reply.getTerm();
     }

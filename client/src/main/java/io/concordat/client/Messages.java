@@ -37,6 +37,18 @@ final class Messages {
         return frame(Frame.Kind.ADMIN, group, header.setOperation(operation).setNode(node), Bytes.EMPTY);
     }
 
+    /** One of {@link io.concordat.change.internal.NodeOperations}. */
+    static Frame operation(int group, long id, int operation, Bytes question) {
+        ClientWire.AdminRequest.Builder header =
+                ClientWire.AdminRequest.newBuilder().setId(id);
+        return frame(Frame.Kind.ADMIN, group, header.setOperation(operation), question);
+    }
+
+    /** The command that ends an epoch. */
+    static Frame change(ClusterClient client, long id, Bytes change, int timeoutMillis) {
+        return bundle(client.setup.group(), Bundle.change(named(client, id), change, client::sign), timeoutMillis);
+    }
+
     /** A query that is ordered in the log (PBFT). The session id ends with the request's id; the rest is random. */
     static Frame ordered(ClusterClient client, long id, Bytes query, int timeoutMillis) {
         Bundle bundle = Bundle.query(named(client, id), query, client::sign);
@@ -92,6 +104,9 @@ final class Messages {
         return Frame.of(kind, group, Bytes.wrap(header.build().toByteArray()), payload);
     }
 
+    /** An answer with the epoch that its sender names. */
+    record Received(Answer answer, long epoch) {}
+
     /** An answer of a node. Decoded on I/O threads; the bytes may be hostile. */
     sealed interface Answer {
         /** Empty if it does not belong to a session. */
@@ -106,10 +121,49 @@ final class Messages {
                     : this instanceof Results results ? results.outcomes().size() : 1;
         }
 
+        /** Why the group has not served a bundle or a query; null for all other answers. */
+        default @Nullable Failure refusal() {
+            Failure failure = this instanceof Results results
+                    ? results.failure()
+                    : this instanceof Control control
+                            ? control.failure()
+                            : this instanceof QueryAnswer query ? query.failure() : null;
+            return failure == null || failure.none() ? null : failure;
+        }
+
+        /** A request to send again what this answers; null if it answers nothing. */
+        default @Nullable Answer outdated() {
+            if (this instanceof Results r) {
+                return new Results(
+                        r.session(),
+                        r.first(),
+                        List.of(),
+                        Failure.ofEarlierEpoch(r.failure().leader()));
+            }
+            if (this instanceof Control c) {
+                return new Control(
+                        c.session(),
+                        c.kind(),
+                        0,
+                        Failure.ofEarlierEpoch(c.failure().leader()));
+            }
+            return this instanceof QueryAnswer q
+                    ? new QueryAnswer(
+                            q.id(),
+                            Bytes.EMPTY,
+                            Failure.ofEarlierEpoch(q.failure().leader()))
+                    : null;
+        }
+
         /** The reason for a missing result; {@code leader} and {@code retryAfterMillis} are 0 if not given. */
         record Failure(String code, String message, int leader, boolean nothingHappened, int retryAfterMillis) {
             Failure(String code, String message, int leader, boolean nothingHappened) {
                 this(code, message, leader, nothingHappened, 0);
+            }
+
+            /** In place of an answer that is not believed. The request may have had its effect. */
+            static Failure ofEarlierEpoch(int leader) {
+                return new Failure(ErrorCode.LEADERSHIP_LOST.name(), "", leader, false);
             }
 
             boolean none() {
@@ -159,8 +213,8 @@ final class Messages {
 
         record QueryAnswer(long id, Bytes bytes, Failure failure) implements Answer, Named {}
 
-        /** The result of an administrator's request: leader and term, or a snapshot's index. */
-        record AdminAnswer(long id, int leader, long term, long index, Failure failure)
+        /** The result of an administrator's request: leader and term, a snapshot's index, or a payload. */
+        record AdminAnswer(long id, int leader, long term, long index, Bytes payload, long epoch, Failure failure)
                 implements Answer, OwnStatement {}
 
         record SessionEvents(Bytes session, long first, List<Bytes> events) implements Answer {}
@@ -180,18 +234,30 @@ final class Messages {
         /** An empty event counts so much towards {@code limits.session-event-bytes}. */
         int MIN_EVENT_COST = 32;
 
-        static Answer decode(Frame frame, Limits limits) throws MalformedException {
+        static Received decode(Frame frame, Limits limits) throws MalformedException {
             Bytes header = frame.header();
             return switch (frame.kind()) {
-                case REPLIES ->
-                    replies(Protobuf.decode(ClientWire.Replies.parser(), header), frame.joinedPayload(), limits);
-                case QUERY_REPLY ->
-                    query(Protobuf.decode(ClientWire.QueryReply.parser(), header), frame.joinedPayload());
-                case EVENTS ->
-                    events(Protobuf.decode(ClientWire.Events.parser(), header), frame.joinedPayload(), limits);
-                case STATUS_REPLY -> new StatusAnswer(Protobuf.decode(ClientWire.StatusReply.parser(), header));
-                case PROOF_REPLY -> proof(ProofFrames.reply(frame));
-                case ADMIN_REPLY -> admin(Protobuf.decode(ClientWire.AdminReply.parser(), header));
+                case REPLIES -> {
+                    ClientWire.Replies in = Protobuf.decode(ClientWire.Replies.parser(), header);
+                    yield new Received(replies(in, frame.joinedPayload(), limits), in.getEpoch());
+                }
+                case QUERY_REPLY -> {
+                    ClientWire.QueryReply in = Protobuf.decode(ClientWire.QueryReply.parser(), header);
+                    yield new Received(query(in, frame.joinedPayload()), in.getEpoch());
+                }
+                case EVENTS -> {
+                    ClientWire.Events in = Protobuf.decode(ClientWire.Events.parser(), header);
+                    yield new Received(events(in, frame.joinedPayload(), limits), in.getEpoch());
+                }
+                case STATUS_REPLY -> {
+                    StatusReply in = Protobuf.decode(StatusReply.parser(), header);
+                    yield new Received(new StatusAnswer(in), in.getEpoch());
+                }
+                case PROOF_REPLY -> new Received(proof(ProofFrames.reply(frame)), 0);
+                case ADMIN_REPLY -> {
+                    ClientWire.AdminReply in = Protobuf.decode(ClientWire.AdminReply.parser(), header);
+                    yield new Received(admin(in, frame.joinedPayload()), in.getEpoch());
+                }
                 default -> throw new MalformedException("a node does not send " + frame.kind() + " to a client");
             };
         }
@@ -262,9 +328,10 @@ final class Messages {
                     new Failure(in.getError(), in.getMessage(), in.getLeader(), true, in.getRetryAfterMillis()));
         }
 
-        private static Answer admin(ClientWire.AdminReply in) {
+        private static Answer admin(ClientWire.AdminReply in, Bytes payload) {
             Failure failure = new Failure(in.getError(), in.getMessage(), in.getLeader(), true);
-            return new AdminAnswer(in.getId(), in.getLeader(), in.getTerm(), in.getIndex(), failure);
+            return new AdminAnswer(
+                    in.getId(), in.getLeader(), in.getTerm(), in.getIndex(), payload, in.getEpoch(), failure);
         }
 
         private static Answer proof(ProofFrames.Reply in) {

@@ -192,7 +192,7 @@ final class QuorumConnection extends Connection {
         return new Answer.Failure(failure.code(), "", 0, false, 0);
     }
 
-    /** Keeps one connection to every member, each with its own backoff. Confined to the client's loop. */
+    /** Keeps one connection to every voter of one epoch, each with its own backoff. Confined to the client's loop. */
     static final class MemberDialer {
         private final ClusterClient client;
         private final QuorumConnection quorum;
@@ -204,8 +204,12 @@ final class QuorumConnection extends Connection {
             this.client = client;
             ClientSetup setup = client.setup;
             int equal = setup.replies().matchingReplies(setup.nodes().size());
+            // Learners have connections too, for their status.
+            Supplier<Collection<Connection>> voters = () -> connections.values().stream()
+                    .filter(connection -> setup.nodes().contains(connection.node()))
+                    .toList();
             PrimaryFirst primaryFirst =
-                    new PrimaryFirst(equal, setup.timeouts().alone(), client.loop, client.clock, connections::values);
+                    new PrimaryFirst(equal, setup.timeouts().alone(), client.loop, client.clock, voters);
             this.quorum = new QuorumConnection(client, primaryFirst);
             this.backoff = new Backoff(setup.timeouts().firstBackoff(), client.random);
         }
@@ -229,6 +233,11 @@ final class QuorumConnection extends Connection {
                 }
             }
             return quorum.open() ? quorum : null;
+        }
+
+        /** The epoch has ended, and the sessions send their bundles again. */
+        void stop() {
+            quorum.primaryFirst.withheld.clear();
         }
 
         void opened(int node) {

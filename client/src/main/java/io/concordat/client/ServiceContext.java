@@ -6,6 +6,7 @@ import io.concordat.config.Limits;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** What the client of a service, such as locks, needs of a {@link ClusterClient}. Thread-safe; nothing here blocks. */
@@ -22,6 +23,14 @@ public final class ServiceContext {
 
     public Limits limits() {
         return client.setup.limits();
+    }
+
+    /**
+     * Call it before sending a command, and the result after the reply: {@link ClusterClient#surplusNanos} of the epoch
+     * that has executed the command, or more. A reply may come from a later epoch than the execution.
+     */
+    public LongSupplier surplusFromNow() {
+        return client.surplusFromNow();
     }
 
     /** Runs {@code task} on the client's loop. It must neither block nor run the code of users. */

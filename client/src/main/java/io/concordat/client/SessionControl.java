@@ -165,7 +165,8 @@ final class SessionControl {
         }
     }
 
-    private void nothingUnderWay() {
+    /** The request in flight is due again. */
+    void nothingUnderWay() {
         keepAliveDue |= underWay == Bundle.Kind.KEEP_ALIVE;
         underWay = null;
         asked = null;

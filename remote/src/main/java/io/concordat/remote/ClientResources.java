@@ -1,42 +1,69 @@
 package io.concordat.remote;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
 import io.concordat.client.ClientSetup;
+import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.KnownEpochs;
 import io.concordat.crypto.Signer.Ed25519Signer;
+import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKeys;
+import io.concordat.files.EpochsFile;
 import io.concordat.net.NettyDialer;
 import io.concordat.net.Security;
 import io.concordat.net.Security.PinnedTrust;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
+import io.concordat.transport.Transport.ClientDialer;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The threads and the TLS identity of clients. Clients of one cluster with one key share them, but no connection and no
+ * The threads, the epochs and the TLS identity of clients. Clients of one cluster with one key share them, but no connection and no
  * session. They end with the last of these clients. Thread-safe.
  */
 final class ClientResources {
     private static final Map<String, ClientResources> SHARED = new HashMap<>();
+    private static final Duration SEARCH = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(ClientResources.class);
 
     private final ClusterFile cluster;
     private final ClientFile identity;
     private final ReplyRule replies;
     private final NettyDialer dialer;
     private final ClientThreads threads;
+    private final KnownEpochs epochs;
+    private final @Nullable Path directory;
+    private final Object saving = new Object();
+    /** Guarded by {@link #saving}. */
+    private EpochHistory saved;
     /** Guarded by {@link #SHARED}. */
     private int users = 1;
 
     /** For one user alone. */
-    ClientResources(ClusterFile cluster, ClientFile identity, int ioThreads) {
-        this.cluster = cluster;
+    ClientResources(KnownCluster known, ClientFile identity, int ioThreads) {
+        this.cluster = known.first();
+        this.directory = known.directory();
+        this.saved = known.history();
+        this.epochs = new KnownEpochs(saved, new Ed25519Verifier(), next -> ConfigKeys.limits(next.settings()));
         this.identity = identity;
         this.replies = Protocols.named(cluster.protocol()).replies();
         TreeMap<Integer, InetSocketAddress> addresses = new TreeMap<>();
@@ -59,15 +86,72 @@ final class ClientResources {
                         ioThreads),
                 ConfigKeys::same);
         this.threads = new ClientThreads();
+        dialer.follow(known.history());
+        dialer.onEpochs(this::learn);
+        epochs.listen(this::learned);
+    }
+
+    private void learned(EpochHistory history) {
+        dialer.follow(history);
+        if (directory != null) {
+            try {
+                callbacks().execute(this::save);
+            } catch (RejectedExecutionException closed) {
+                LOG.debug("The client is closed, so epoch {} is not saved.", history.epoch());
+            }
+        }
+    }
+
+    /** The next start then needs none of the earlier members. A client works without it too. */
+    private void save() {
+        synchronized (saving) {
+            EpochHistory newest = epochs.history();
+            if (directory != null && newest != saved) {
+                saved = newest;
+                try {
+                    EpochsFile.write(directory, newest);
+                } catch (IOException | UnsupportedOperationException e) {
+                    LOG.debug("Epoch {} is not saved in {}.", newest.epoch(), directory, e);
+                }
+            }
+        }
+    }
+
+    void learn(EpochUpdate update) {
+        try {
+            epochs.learn(update);
+        } catch (MalformedException e) {
+            LOG.warn("Epochs that do not continue the known ones are ignored: {}", e.getMessage());
+        }
+    }
+
+    /** The cluster in the newest epoch whose configuration is known. */
+    ClusterFile present() {
+        Configuration configuration = epochs.history().configuration();
+        return configuration == null ? cluster : cluster.at(configuration);
+    }
+
+    /** Asks the nodes before it throws {@link ConfigRefused}, because the group may have been added. */
+    int groupNumber(String name) {
+        if (present().groups().stream().noneMatch(group -> group.name().equals(name))) {
+            try (ClusterClient client = newClientOfAllGroups()) {
+                Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
+            }
+        }
+        return present().group(name).id();
     }
 
     /** Each call needs one {@link #release}. */
-    static ClientResources shared(ClusterFile cluster, ClientFile identity) {
-        String key = identity.key().publicKey().toHex() + identity.admin() + cluster.write();
+    static ClientResources shared(KnownCluster cluster, ClientFile identity) {
+        String key = identity.key().publicKey().toHex()
+                + identity.admin()
+                + cluster.first().write()
+                + cluster.directory();
         synchronized (SHARED) {
             ClientResources known = SHARED.get(key);
             if (known != null) {
                 known.users++;
+                known.learn(cluster.history().whole());
                 return known;
             }
             ClientResources fresh = new ClientResources(cluster, identity, ClientThreads.LOOPS);
@@ -85,18 +169,40 @@ final class ClientResources {
     }
 
     ClusterClient newClient(int group, SharedConnections connections, Executor callbacks) {
-        return new ClusterClient(new ClientSetup(
-                cluster.id(),
-                group,
-                cluster.nodes().stream().map(NodeEntry::node).toList(),
-                identity.key().publicKey(),
-                cluster.signatures() ? new Ed25519Signer(identity.key().seed()) : null,
-                connections.dialer(group),
-                threads,
-                callbacks,
-                cluster.limits(),
-                ClientSetup.Timeouts.DEFAULTS,
-                replies));
+        return newClient(group, connections.dialer(group), callbacks);
+    }
+
+    /** A client of group 0 with connections of its own, on which it may ask about any group. */
+    ClusterClient newClientOfAllGroups() {
+        ClientDialer own = new ClientDialer() {
+            @Override
+            public void dial(int node, Listener listener) {
+                dialer.dial(node, listener);
+            }
+
+            @Override
+            public void close() {
+                // The client closes its connections. Other clients still use the dialer.
+            }
+        };
+        return newClient(0, own, callbacks());
+    }
+
+    private ClusterClient newClient(int group, ClientDialer connections, Executor callbacks) {
+        return new ClusterClient(
+                new ClientSetup(
+                        cluster.id(),
+                        group,
+                        cluster.nodes().stream().map(NodeEntry::node).toList(),
+                        identity.key().publicKey(),
+                        cluster.signatures() ? new Ed25519Signer(identity.key().seed()) : null,
+                        connections,
+                        threads,
+                        callbacks,
+                        cluster.limits(),
+                        ClientSetup.Timeouts.DEFAULTS,
+                        replies),
+                epochs);
     }
 
     void release() {
@@ -107,6 +213,7 @@ final class ClientResources {
             SHARED.values().remove(this);
         }
         dialer.close();
+        save();
         threads.close();
     }
 }

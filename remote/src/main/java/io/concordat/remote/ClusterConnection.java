@@ -1,6 +1,7 @@
 package io.concordat.remote;
 
 import io.concordat.api.Group;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterClient;
@@ -8,6 +9,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.runtime.internal.OwnedThreads;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -25,23 +27,39 @@ public final class ClusterConnection implements AutoCloseable {
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor(ClusterConnection::callbackThread);
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private ClusterConnection(ClusterFile cluster, ClientFile identity, int group) {
-        this.cluster = cluster;
-        this.resources = new ClientResources(cluster, identity, 1);
-        this.client = resources.newClient(group, resources.newConnections(), callbacks);
+    private ClusterConnection(KnownCluster known, ClientFile identity, String group) {
+        this.cluster = known.first();
+        this.resources = new ClientResources(known, identity, 1);
+        try {
+            this.client = resources.newClient(resources.groupNumber(group), resources.newConnections(), callbacks);
+        } catch (RuntimeException e) {
+            resources.release();
+            throw e;
+        }
     }
 
     /** Connects with the first request. One thread completes all futures, so callbacks must not block. */
     public static ClusterConnection open(ClusterFile cluster, ClientFile identity, String group) {
-        return new ClusterConnection(cluster, identity, cluster.group(group).id());
+        return new ClusterConnection(KnownCluster.of(cluster), identity, group);
+    }
+
+    /** As above. It starts from the file {@code epochs} in {@code directory}, and keeps that up to date if it can. */
+    public static ClusterConnection open(Path directory, ClusterFile cluster, ClientFile identity, String group) {
+        return new ClusterConnection(KnownCluster.in(directory, cluster), identity, group);
     }
 
     public static Thread callbackThread(Runnable task) {
         return new OwnedThreads().create("concordat-callback", task);
     }
 
+    /** Epoch 0. */
     public ClusterFile cluster() {
         return cluster;
+    }
+
+    /** The voters, groups and settings of the newest epoch that the client has seen. */
+    public ClusterFile present() {
+        return resources.present();
     }
 
     public ClusterClient client() {
@@ -65,7 +83,7 @@ public final class ClusterConnection implements AutoCloseable {
     public static final class Groups implements AutoCloseable {
         private static final Duration CLOSING = Duration.ofSeconds(4);
 
-        private final ClusterFile cluster;
+        private KnownCluster cluster;
         private final ClientFile identity;
         private final Duration session;
         private final Duration timeout;
@@ -76,10 +94,24 @@ public final class ClusterConnection implements AutoCloseable {
         private volatile boolean closed;
 
         public Groups(ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
+            this(KnownCluster.of(cluster), identity, session, timeout);
+        }
+
+        Groups(KnownCluster cluster, ClientFile identity, Duration session, Duration timeout) {
             this.cluster = cluster;
             this.identity = identity;
             this.session = session;
             this.timeout = timeout;
+        }
+
+        /** For a node, which passes on its verified epochs: the first members may be gone before the first request. */
+        @SuppressWarnings("exports") // for the other modules of Concordat
+        public synchronized void learn(EpochHistory history) {
+            if (resources != null) {
+                resources.learn(history.whole());
+            } else if (history.epoch() >= cluster.history().epoch()) {
+                cluster = new KnownCluster(cluster.first(), history, cluster.directory());
+            }
         }
 
         /** Throws {@link ConfigRefused} with the names of all groups if there is no such group. */
@@ -87,23 +119,38 @@ public final class ClusterConnection implements AutoCloseable {
             return clientGroup(name);
         }
 
-        synchronized ClientGroup clientGroup(String name) {
+        ClientGroup clientGroup(String name) {
+            ClientResources used;
+            synchronized (this) {
+                used = resources();
+                ClientGroup known = groups.get(name);
+                if (known != null) {
+                    return known;
+                }
+            }
+            // This may ask the nodes, so other groups must stay usable meanwhile.
+            int number = used.groupNumber(name);
+            synchronized (this) {
+                ClientResources open = resources();
+                return groups.computeIfAbsent(name, same -> connected(open, name, number));
+            }
+        }
+
+        synchronized ClientResources resources() {
             if (closed) {
                 throw new IllegalStateException("the client is closed");
             }
-            return groups.computeIfAbsent(name, this::connected);
-        }
-
-        private ClientGroup connected(String name) {
-            int number = cluster.group(name).id();
             if (resources == null) {
                 resources = ClientResources.shared(cluster, identity);
             }
+            return resources;
+        }
+
+        private ClientGroup connected(ClientResources from, String name, int number) {
             if (connections == null || !connections.hasRoom()) {
-                connections = resources.newConnections();
+                connections = from.newConnections();
             }
-            return new ClientGroup(
-                    name, resources.newClient(number, connections, resources.callbacks()), session, timeout);
+            return new ClientGroup(name, from.newClient(number, connections, from.callbacks()), session, timeout);
         }
 
         boolean isClosed() {

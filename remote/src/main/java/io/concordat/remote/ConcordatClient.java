@@ -4,6 +4,8 @@ import io.concordat.api.Codec;
 import io.concordat.api.Group;
 import io.concordat.api.TypedGroup;
 import io.concordat.client.ClientGroup;
+import io.concordat.client.ClusterChanges;
+import io.concordat.client.ClusterClient;
 import io.concordat.client.MemberStatus;
 import io.concordat.client.internal.Futures;
 import io.concordat.files.ClientFile;
@@ -33,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It needs two files that {@code concordat init} has written: {@code client.toml}, its secret identity, and {@code
  * cluster.toml}, the addresses and keys of the nodes. Thread-safe. It connects with the first request, so that a
- * client can start before its cluster.
+ * client can start before its cluster. It follows changes of the cluster, and keeps them in the file {@code epochs}
+ * beside {@code cluster.toml} if it may write there.
  */
 public final class ConcordatClient implements AutoCloseable {
     private static final String SERVICES = "main";
@@ -46,8 +49,8 @@ public final class ConcordatClient implements AutoCloseable {
     private @Nullable LockClient locks;
     private volatile @Nullable LimiterClient limits;
 
-    private ConcordatClient(ClusterFile cluster, ClientFile identity, Duration timeout) {
-        this.cluster = cluster;
+    private ConcordatClient(KnownCluster cluster, ClientFile identity, Duration timeout) {
+        this.cluster = cluster.first();
         this.timeout = timeout;
         this.groups = new ClusterConnection.Groups(cluster, identity, SESSION, timeout);
     }
@@ -67,7 +70,7 @@ public final class ConcordatClient implements AutoCloseable {
     public static ConcordatClient connect(Path clientFile, Path clusterFile, Duration timeout) {
         try {
             ClientFile identity = readIdentity(clientFile, clusterFile);
-            return new ConcordatClient(ClusterFile.read(clusterFile), identity, timeout);
+            return new ConcordatClient(KnownCluster.read(clusterFile), identity, timeout);
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
         }
@@ -94,7 +97,7 @@ public final class ConcordatClient implements AutoCloseable {
     public static ConcordatClient connectWithText(String clientToml, String clusterToml, Duration timeout) {
         try {
             return new ConcordatClient(
-                    ClusterFile.parse(clusterToml, "the text of " + ClusterFile.NAME),
+                    KnownCluster.of(ClusterFile.parse(clusterToml, "the text of " + ClusterFile.NAME)),
                     ClientFile.parse(clientToml, "the text of " + ClientFile.NAME),
                     timeout);
         } catch (ConfigRefused e) {
@@ -164,10 +167,25 @@ public final class ConcordatClient implements AutoCloseable {
 
     /** As {@link #status()}. A node that does not answer within {@code limit} counts as unreachable. */
     public CompletableFuture<ClusterStatus> status(Duration limit) {
-        int nodes = cluster.nodes().size();
-        int byzantine = Protocols.named(cluster.protocol()).replies().matchingReplies(nodes) - 1;
+        ClusterFile present = groups.resources().present();
+        ClusterClient first = clientGroup(present.groups().get(0).name()).client();
+        long epoch = first.epoch();
+        return statusIn(present, limit).thenCompose(status -> {
+            if (status.members().stream().allMatch(member -> member.epoch() <= epoch)) {
+                return CompletableFuture.completedFuture(status);
+            }
+            return ClusterChanges.through(first)
+                    .refresh(limit)
+                    .handle((newest, failure) -> first.epoch() > epoch && !groups.isClosed())
+                    .thenCompose(later -> later ? status(limit) : CompletableFuture.completedFuture(status));
+        });
+    }
+
+    private CompletableFuture<ClusterStatus> statusIn(ClusterFile present, Duration limit) {
+        int nodes = present.nodes().size();
+        int byzantine = Protocols.named(present.protocol()).replies().matchingReplies(nodes) - 1;
         int quorum = (nodes + byzantine) / 2 + 1;
-        return Futures.results(cluster.groups().stream()
+        return Futures.results(present.groups().stream()
                         .map(group -> MemberStatus.ofAll(clientGroup(group.name()), limit))
                         .toList())
                 .thenApply(all ->

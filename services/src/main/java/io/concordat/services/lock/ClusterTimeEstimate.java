@@ -9,31 +9,30 @@ package io.concordat.services.lock;
  */
 final class ClusterTimeEstimate {
     private final double pace;
-    private final long surplus;
     private double best = Double.NEGATIVE_INFINITY;
     private long origin;
     private boolean known;
 
-    ClusterTimeEstimate(double drift, long surplusNanos) {
+    ClusterTimeEstimate(double drift) {
         this.pace = 1 - drift;
-        this.surplus = surplusNanos;
     }
 
-    void sample(long sentNanos, long clusterNanos) {
+    /** {@code surplusNanos} is that of the protocol which has executed the command. */
+    void sample(long sentNanos, long clusterNanos, long surplusNanos) {
         if (!known) {
             origin = sentNanos;
             known = true;
         }
-        best = Math.max(best, (sentNanos - origin) - clusterNanos * pace);
+        best = Math.max(best, (sentNanos - origin) - clusterNanos * pace - surplusNanos);
     }
 
     /** {@link Long#MIN_VALUE} before the first sample. */
     long before(long clusterDeadline) {
-        return known ? origin + (long) Math.floor(best + clusterDeadline * pace) - surplus : Long.MIN_VALUE;
+        return known ? origin + (long) Math.floor(best + clusterDeadline * pace) : Long.MIN_VALUE;
     }
 
     /** The least local time in which {@code nanos} of cluster time pass. */
-    long shortened(long nanos) {
-        return (long) (nanos * pace) - surplus;
+    long shortened(long nanos, long surplusNanos) {
+        return (long) (nanos * pace) - surplusNanos;
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a lock client with its leases and waiting acquisitions. Thread-safe. */
@@ -50,7 +51,9 @@ final class LockSession implements ClientSession.Listener {
     private final AtomicLong acquisitions = new AtomicLong();
 
     private final ClientSession session;
-    private long lastAnswered = Long.MIN_VALUE;
+    /** The local time until which the session certainly lasts. */
+    private long lastsUntil = Long.MIN_VALUE;
+
     private volatile boolean ended;
 
     record Holding(Bytes name, Bytes label) {}
@@ -59,7 +62,7 @@ final class LockSession implements ClientSession.Listener {
         this.context = ServiceContext.of(cluster);
         this.clock = cluster.runtime().clock();
         this.options = options;
-        this.time = new ClusterTimeEstimate(options.drift(), cluster.surplusNanos());
+        this.time = new ClusterTimeEstimate(options.drift());
         this.session = context.startSession(options.session(), this);
     }
 
@@ -107,13 +110,16 @@ final class LockSession implements ClientSession.Listener {
     /** {@code inOutage}: as in {@link ServiceContext#submit}. Cancelling drops a command that is not sent yet. */
     CompletableFuture<LockReply> send(LockCommand command, Duration timeout, Duration inOutage) {
         long sent = now();
+        LongSupplier surplus = context.surplusFromNow();
         Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> context.submit(session, bytes, timeout, inOutage);
         ServiceLink way = ServiceLink.of(submit, submit).service(LockProvider.NAME);
         return Futures.map(way.submit(LockMessages.encode(command, Bytes.EMPTY)), outcome -> {
             LockReply reply = read(outcome, LockMessages::decodeReply, ErrorCode.TIMEOUT);
+            long early = surplus.getAsLong();
             synchronized (this) {
-                time.sample(sent, reply.clusterNanos());
-                lastAnswered = Math.max(lastAnswered, sent);
+                time.sample(sent, reply.clusterNanos(), early);
+                lastsUntil = Math.max(
+                        lastsUntil, sent + time.shortened(options.session().toNanos(), early));
             }
             return reply;
         });
@@ -143,10 +149,7 @@ final class LockSession implements ClientSession.Listener {
     long safe(long deadline) {
         synchronized (this) {
             long own = deadline == Long.MAX_VALUE ? Long.MAX_VALUE : time.before(deadline);
-            long session = lastAnswered == Long.MIN_VALUE
-                    ? Long.MIN_VALUE
-                    : lastAnswered + time.shortened(options().session().toNanos());
-            return Math.min(own, session);
+            return Math.min(own, lastsUntil);
         }
     }
 

@@ -10,7 +10,7 @@ class ClusterTimeTest {
     void aDeadlineIsNeverTakenToBeLaterThanItIs() {
         Random random = new Random(7);
         for (int run = 0; run < 2_000; run++) {
-            ClusterTimeEstimate time = new ClusterTimeEstimate(0.01, 0);
+            ClusterTimeEstimate time = new ClusterTimeEstimate(0.01);
             double rate = 0.991 + random.nextDouble() * 0.018;
             double local = random.nextInt(1_000_000);
             double cluster = random.nextInt(1_000_000);
@@ -21,7 +21,7 @@ class ClusterTimeTest {
                 boolean leaderless = random.nextInt(5) == 0;
                 local += way;
                 cluster += leaderless ? 0 : way * rate;
-                time.sample(sent, (long) cluster);
+                time.sample(sent, (long) cluster, 0);
                 local += random.nextInt(1_000_000);
                 double rest = local - sent - way;
                 cluster += rest * rate;
@@ -35,14 +35,14 @@ class ClusterTimeTest {
 
     @Test
     void F03_whatAByzantinePrimaryCanGainIsTakenOff() {
-        ClusterTimeEstimate time = new ClusterTimeEstimate(0, 500);
-        time.sample(1_000, 70_000);
+        ClusterTimeEstimate time = new ClusterTimeEstimate(0);
+        time.sample(1_000, 70_000, 500);
         assertThat(time.before(80_000)).isEqualTo(10_500);
-        assertThat(time.shortened(10_000)).isEqualTo(9_500);
+        assertThat(time.shortened(10_000, 500)).isEqualTo(9_500);
     }
 
     @Test
     void withoutAnAnswerNothingIsSafe() {
-        assertThat(new ClusterTimeEstimate(0.01, 0).before(Long.MAX_VALUE / 4)).isEqualTo(Long.MIN_VALUE);
+        assertThat(new ClusterTimeEstimate(0.01).before(Long.MAX_VALUE / 4)).isEqualTo(Long.MIN_VALUE);
     }
 }

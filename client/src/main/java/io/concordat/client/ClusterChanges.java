@@ -1,0 +1,379 @@
+package io.concordat.client;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.NodeReport;
+import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.UserCode;
+import io.concordat.error.ErrorCode;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes a running cluster. A change completes with its configuration when that is in force. A change that has been
+ * made already succeeds and does nothing. If another administrator is faster, the change is applied to that result.
+ *
+ * <p>Futures fail with {@link ClientException}. After TIMEOUT the change may take effect; after any other code it does
+ * not. Thread-safe; nothing here blocks.
+ */
+public final class ClusterChanges {
+    private static final long GRACE_NANOS = 250_000_000;
+
+    private final ClusterClient client;
+    private final Consumer<MemberProgress> progress;
+
+    private ClusterChanges(ClusterClient client, Consumer<MemberProgress> progress) {
+        this.client = client;
+        this.progress = progress;
+    }
+
+    /**
+     * {@code client} is an administrator's client of group 0 that follows epochs. Its dialer must pass on the answers
+     * of all groups.
+     */
+    public static ClusterChanges through(ClusterClient client) {
+        if (client.history().group() != client.setup.group()) {
+            throw new IllegalArgumentException("group 0 decides changes, not group " + client.setup.group());
+        }
+        return new ClusterChanges(client, member -> {});
+    }
+
+    /** While a change waits for a member, {@code listener} is called several times a second, as callbacks are. */
+    public ClusterChanges onProgress(Consumer<MemberProgress> listener) {
+        return new ClusterChanges(
+                client,
+                member -> client.deliver(() -> UserCode.run("A listener for progress", () -> listener.accept(member))));
+    }
+
+    /**
+     * Learns the newest epoch that a member can prove, and completes with its number. Any client may call it. It does
+     * not fail for members that do not answer.
+     */
+    public CompletableFuture<Long> refresh(Duration timeout) {
+        return within(timeout, this::refreshed);
+    }
+
+    private CompletableFuture<Long> refreshed() {
+        EpochHistory history = client.history();
+        return new Poll<StatusReply>(client, Survey.numbers(history.roster().members()))
+                .ask(
+                        client.follower()::refresh,
+                        seen -> client.history() != history || Survey.isQuorum(history.roster(), seen.keySet()),
+                        GRACE_NANOS)
+                .thenCompose(poll ->
+                        client.history() == history ? CompletableFuture.completedFuture(history.epoch()) : refreshed());
+    }
+
+    /** What {@code node} says about itself. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public CompletableFuture<NodeReport> report(int node, Duration timeout) {
+        return within(timeout, () -> Survey.report(client, node));
+    }
+
+    /** The newest configuration that a member can prove. In epoch 0 it is what the files of the nodes say. */
+    public CompletableFuture<Configuration> configuration(Duration timeout) {
+        return within(timeout, () -> answered(GRACE_NANOS).thenApply(Survey::configuration));
+    }
+
+    /** Voters and learners, also those that do not answer. Fails only if none does. */
+    public CompletableFuture<List<MemberProgress>> members(Duration timeout) {
+        long grace = Math.min(client.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
+        return within(timeout, () -> answered(grace)
+                .thenApply(survey ->
+                        survey.roster().members().stream().map(survey::progress).toList()));
+    }
+
+    private CompletableFuture<Survey> answered(long graceNanos) {
+        return Survey.take(client, graceNanos).thenApply(survey -> {
+            if (survey.roster().members().stream().map(survey::progress).noneMatch(MemberProgress::reachable)) {
+                throw survey.tooFewReports();
+            }
+            return survey;
+        });
+    }
+
+    /**
+     * Any change. {@code edit} gets the present configuration, already with the number of the next epoch. It may be
+     * called several times, on the client's loop, and must not block. Settings are checked only by the nodes.
+     */
+    public CompletableFuture<Configuration> change(UnaryOperator<Configuration> edit, Duration timeout) {
+        return change((next, survey) -> edit.apply(next), timeout);
+    }
+
+    private CompletableFuture<Configuration> change(
+            BiFunction<Configuration, Survey, Configuration> edit, Duration timeout) {
+        return run(timeout, (next, survey) -> {
+            Configuration edited = edit.apply(next, survey);
+            return edited.equals(next) ? null : edited;
+        });
+    }
+
+    /** Begins a new epoch with the same configuration. A member that has lost its disk may vote again in it. */
+    public CompletableFuture<Configuration> renew(Duration timeout) {
+        return run(timeout, (next, survey) -> next);
+    }
+
+    /**
+     * Adds a node that follows the log and does not vote. It need not run yet. Completes with its new number.
+     *
+     * @param key its public key
+     * @param name its name in a list of peers, or empty
+     */
+    public CompletableFuture<ClusterMember> addLearner(Bytes key, MemberAddress at, String name, Duration timeout) {
+        UnaryOperator<Configuration> add = next -> {
+            ClusterMember known = withKey(next, key).orElse(null);
+            if (known == null) {
+                return next.withMember(new ClusterMember(
+                        next.lastNode() + 1, key, false, at.host(), at.peerPort(), at.clientPort(), name));
+            }
+            if (!known.equals(known.at(at.host(), at.peerPort(), at.clientPort()))) {
+                throw new IllegalArgumentException("node " + known.node() + " has this key, and another address");
+            }
+            return next;
+        };
+        return Futures.map(change(add, timeout), done -> withKey(done, key).orElseThrow());
+    }
+
+    private static Optional<ClusterMember> withKey(Configuration configuration, Bytes key) {
+        return configuration.roster().members().stream()
+                .filter(member -> member.key().equals(key))
+                .findFirst();
+    }
+
+    /** Makes a learner a voter. Waits until it runs and has caught up. */
+    public CompletableFuture<Configuration> promote(int node, Duration timeout) {
+        return change(next -> next.withMember(member(next, node).asVoter(true)), timeout);
+    }
+
+    /** The node may be stopped when this has completed. It may be the leader, and it may be dead. */
+    public CompletableFuture<Configuration> remove(int node, Duration timeout) {
+        return change(next -> without(next, node), timeout);
+    }
+
+    /** Promotes the learner {@code with} and removes {@code node} in one step. */
+    public CompletableFuture<Configuration> replace(int node, int with, Duration timeout) {
+        UnaryOperator<Configuration> replace = next -> {
+            if (node == with) {
+                throw new IllegalArgumentException("node " + node + " cannot replace itself");
+            }
+            ClusterMember successor = member(next, with);
+            if (successor.voter() && next.roster().member(node).isPresent()) {
+                throw new IllegalArgumentException("node " + with + " votes already; only a learner replaces a member");
+            }
+            return without(next.withMember(successor.asVoter(true)), node);
+        };
+        return change(replace, timeout);
+    }
+
+    /** Gives a member another address. */
+    public CompletableFuture<Configuration> move(int node, MemberAddress to, Duration timeout) {
+        return change(
+                next -> next.withMember(member(next, node).at(to.host(), to.peerPort(), to.clientPort())), timeout);
+    }
+
+    /** The node draws a new key and changes to it. The private key does not leave the node. */
+    public CompletableFuture<Configuration> rotateKey(int node, Duration timeout) {
+        long deadline = client.deadline(timeout);
+        CompletableFuture<Bytes> drawn = within(timeout, () -> answered(GRACE_NANOS)
+                .thenCompose(survey -> {
+                    member(survey.configuration(), node);
+                    // The node may be slower than the quorum, or of a release that closes the connection.
+                    return Survey.report(client, node);
+                })
+                .thenCompose(report -> client.operation(node, NodeOperations.NEW_KEY, Bytes.EMPTY))
+                .handle((answer, failure) -> newKey(node, answer, failure)));
+        return Futures.cancelling(
+                drawn,
+                drawn.thenCompose(key -> change(
+                        next -> next.withMember(member(next, node).withKey(key)),
+                        Duration.ofNanos(deadline - client.now()))));
+    }
+
+    private static Bytes newKey(int node, Messages.Answer.@Nullable AdminAnswer answer, @Nullable Throwable failure) {
+        if (answer != null && answer.failure().none()) {
+            return answer.payload().compact();
+        }
+        ClientException why = answer == null
+                ? ClientException.of(Objects.requireNonNull(failure))
+                : new ClientException(answer.failure().error(), answer.failure().text());
+        throw new ClientException(
+                why.isFinal() ? why.code() : ErrorCode.NOT_READY, "node " + node + " drew no key: " + why.reason());
+    }
+
+    private static ClusterMember member(Configuration configuration, int node) {
+        return configuration.roster().member(node).orElseThrow(() -> noSuchNode(configuration, node));
+    }
+
+    private static Configuration without(Configuration configuration, int node) {
+        if (node < 1 || node > configuration.lastNode()) {
+            throw noSuchNode(configuration, node);
+        }
+        return configuration.withoutMember(node);
+    }
+
+    private static ClientException noSuchNode(Configuration configuration, int node) {
+        return new ClientException(
+                ErrorCode.NO_SUCH_NODE,
+                "node " + node + " is none of "
+                        + Survey.numbers(configuration.roster().members()));
+    }
+
+    /** Enrols a key, or gives an enrolled one this name and role. */
+    public CompletableFuture<Configuration> addClient(EnrolledClient added, Duration timeout) {
+        return change(
+                next -> next.withClients(Stream.concat(others(next, added.key()), Stream.of(added))
+                        .toList()),
+                timeout);
+    }
+
+    /** Nodes refuse the key from now on. Its sessions expire as usual, because their holders rely on their leases. */
+    public CompletableFuture<Configuration> revokeClient(Bytes key, Duration timeout) {
+        return change(next -> next.withClients(others(next, key).toList()), timeout);
+    }
+
+    private static Stream<EnrolledClient> others(Configuration configuration, Bytes key) {
+        return configuration.clients().stream().filter(each -> !each.key().equals(key));
+    }
+
+    /** "raft" or "pbft". The switch to PBFT is refused with VERIFICATION_FAILED if the replicas' states differ. */
+    public CompletableFuture<Configuration> setProtocol(String protocol, Duration timeout) {
+        String name = protocol.strip().toLowerCase(Locale.ROOT);
+        return change(next -> next.withProtocol(name), timeout);
+    }
+
+    /**
+     * Adds a group that mounts {@code services}. Without services, it runs the state machine that the nodes' program
+     * has registered under {@code name}.
+     */
+    public CompletableFuture<Configuration> addGroup(String name, List<String> services, Duration timeout) {
+        return change((next, survey) -> withGroup(next, name, services, new CommonVersions(survey)), timeout);
+    }
+
+    /** Adds all groups in one step, each as {@link #addGroup} without services. */
+    public CompletableFuture<Configuration> addGroups(List<String> names, Duration timeout) {
+        BiFunction<Configuration, Survey, Configuration> add = (next, survey) -> {
+            Configuration edited = next;
+            for (String name : names) {
+                edited = withGroup(edited, name, List.of(), new CommonVersions(survey));
+            }
+            return edited;
+        };
+        return change(add, timeout);
+    }
+
+    private static Configuration withGroup(
+            Configuration next, String name, List<String> services, CommonVersions versions) {
+        GroupDefinition known = next.group(name).orElse(null);
+        if (known != null) {
+            if (!known.services().containsAll(services)) {
+                throw new IllegalArgumentException("the group '" + name + "' exists without some of " + services);
+            }
+            return next;
+        }
+        if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' cannot be the name of a group; it has up to 64 letters, digits, . _ -");
+        }
+        int id = 1 + next.groups().stream().mapToInt(GroupDefinition::id).max().orElse(0);
+        List<String> mounted = services.stream().distinct().toList();
+        List<String> chosen = mounted.isEmpty()
+                ? List.of(versions.ofMachine(name, null))
+                : mounted.stream().map(each -> versions.ofService(each, null)).toList();
+        return next.withGroup(new GroupDefinition(id, name, mounted, chosen, next.epoch()));
+    }
+
+    /** Mounts those of {@code services} that {@code group} does not have yet. */
+    public CompletableFuture<Configuration> addServices(String group, List<String> services, Duration timeout) {
+        BiFunction<Configuration, Survey, Configuration> add = (next, survey) -> {
+            GroupDefinition known = next.group(group)
+                    .filter(each -> !each.services().isEmpty())
+                    .orElseThrow(() -> new IllegalArgumentException("there is no group '" + group + "' with services"));
+            List<String> names = new ArrayList<>(known.services());
+            List<String> versions = new ArrayList<>(known.versions());
+            for (String service : services) {
+                if (!names.contains(service)) {
+                    names.add(service);
+                    versions.add(new CommonVersions(survey).ofService(service, null));
+                }
+            }
+            return next.withGroup(known.with(names, versions));
+        };
+        return change(add, timeout);
+    }
+
+    /**
+     * Activates the newest engine revision and the newest versions of services and state machines that all voters have.
+     * A cluster in epoch 0 leaves it also if there is nothing newer, so releases that cannot change no longer start.
+     */
+    public CompletableFuture<Configuration> upgrade(Duration timeout) {
+        return run(timeout, (next, survey) -> {
+            Configuration upgraded = new CommonVersions(survey).upgraded(next);
+            return upgraded.equals(next) && next.epoch() > 1 ? null : upgraded;
+        });
+    }
+
+    private CompletableFuture<Configuration> run(Duration timeout, RunningChange.Edit edit) {
+        long deadline = client.deadline(timeout);
+        return onLoop(ErrorCode.TIMEOUT, result -> new RunningChange(client, edit, deadline, progress, result).start());
+    }
+
+    private <T> CompletableFuture<T> within(Duration timeout, Supplier<CompletableFuture<T>> question) {
+        return onLoop(ErrorCode.NO_QUORUM, result -> {
+            Runnable late = () -> result.completeExceptionally(new ClientException(
+                    ErrorCode.NO_QUORUM, client.errors.explain("too few members answered in time")));
+            Futures.whenDone(result, client.loop.schedule(Durations.nanos(timeout), late)::cancel);
+            pass(question.get(), result, Runnable::run);
+        });
+    }
+
+    /** Runs {@code work} on the loop, and hands its result to the callbacks executor. */
+    private <T> CompletableFuture<T> onLoop(ErrorCode ifClosed, Consumer<CompletableFuture<T>> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<T> delivered = new CompletableFuture<>();
+        pass(result, delivered, client::deliver);
+        // Timers end with the client.
+        client.services.add(
+                () -> {
+                    client.deliver(() ->
+                            delivered.completeExceptionally(new ClientException(ifClosed, "the client was closed")));
+                    return CompletableFuture.completedFuture(null);
+                },
+                delivered);
+        Futures.whenDone(delivered, () -> {
+            if (!result.isDone()) {
+                client.loop.execute(() -> result.cancel(false));
+            }
+        });
+        client.loop.execute(() -> work.accept(result));
+        return delivered;
+    }
+
+    private static <T> void pass(CompletableFuture<T> from, CompletableFuture<T> to, Executor executor) {
+        CompletableFuture<?> unused = from.whenComplete((value, failure) -> executor.execute(() -> {
+            if (failure == null) {
+                to.complete(value);
+            } else {
+                to.completeExceptionally(Futures.cause(failure));
+            }
+        }));
+    }
+}

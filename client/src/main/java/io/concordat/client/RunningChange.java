@@ -1,0 +1,434 @@
+package io.concordat.client;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.Change;
+import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.Ready;
+import io.concordat.client.IdempotentRequests.FrameFactory;
+import io.concordat.client.Messages.Answer;
+import io.concordat.client.internal.Futures;
+import io.concordat.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change, from the members' reports until it is in force. Each round begins with new reports, so a round after the
+ * change of another administrator builds on that change. Confined to the client's loop.
+ */
+final class RunningChange {
+    /** Of cluster time. Statements of an abandoned change are useless afterwards. */
+    private static final long VALID_NANOS = 60_000_000_000L;
+    /** The expiry is computed again after this time. */
+    private static final long TIME_USABLE_NANOS = 20_000_000_000L;
+    /** How long slower members are awaited once a quorum has answered. It doubles while they are needed. */
+    private static final long FIRST_GRACE_NANOS = 250_000_000;
+
+    private static final long PAUSE_NANOS = 100_000_000;
+    private static final long SETTLING_PAUSE_NANOS = 20_000_000;
+
+    /** What an administrator wants. It is asked again in each round. */
+    interface Edit {
+        /** Null if nothing is to be changed. {@code next} is the present configuration with the next epoch. */
+        @Nullable
+        Configuration apply(Configuration next, Survey survey);
+    }
+
+    private final ClusterClient client;
+    private final Edit edit;
+    private final long deadline;
+    private final Consumer<MemberProgress> progress;
+    private final CompletableFuture<Configuration> result;
+    /** Each may still be decided, although its command has failed or has not been answered. */
+    private final List<Configuration> submitted = new ArrayList<>();
+
+    private long grace = FIRST_GRACE_NANOS;
+    private long settling = SETTLING_PAUSE_NANOS;
+    private long unreachableSince = Long.MAX_VALUE;
+    private long tickedAt = Long.MIN_VALUE;
+    private long comparedEpoch = -1;
+    private @Nullable Configuration decided;
+    private ClientException lastObstacle = new ClientException(ErrorCode.NO_QUORUM, "no member has answered in time");
+
+    RunningChange(
+            ClusterClient client,
+            Edit edit,
+            long deadline,
+            Consumer<MemberProgress> progress,
+            CompletableFuture<Configuration> result) {
+        this.client = client;
+        this.edit = edit;
+        this.deadline = deadline;
+        this.progress = progress;
+        this.result = result;
+    }
+
+    void start() {
+        Futures.whenDone(
+                result, client.loop.schedule(Math.max(0, deadline - client.now()), () -> fail(lastObstacle))::cancel);
+        round();
+    }
+
+    /** Runs {@code step} with the result of {@code future}. Any failure ends the change. */
+    private <T> void then(CompletableFuture<T> future, Consumer<T> step) {
+        CompletableFuture<?> unused = future.thenAccept(value -> {
+                    if (!result.isDone()) {
+                        step.accept(value);
+                    }
+                })
+                .exceptionally(failure -> {
+                    fail(Futures.cause(failure));
+                    return null;
+                });
+    }
+
+    private void fail(Throwable cause) {
+        Configuration certain = decided;
+        if (certain != null) {
+            result.completeExceptionally(new ClientException(
+                    ErrorCode.TIMEOUT,
+                    "epoch " + certain.epoch() + " is decided, but was not seen in force. Keep all members running: "
+                            + ClientException.of(cause).reason()));
+        } else if (submitted.stream().anyMatch(each -> each.epoch() > client.epoch())) {
+            result.completeExceptionally(new ClientException(
+                    ErrorCode.TIMEOUT,
+                    "the change may still take effect within a minute, and may be repeated: "
+                            + ClientException.of(cause).reason()));
+        } else {
+            result.completeExceptionally(
+                    cause instanceof IllegalArgumentException
+                            ? new ClientException(ErrorCode.USAGE, String.valueOf(cause.getMessage()))
+                            : cause);
+        }
+    }
+
+    private void round() {
+        if (!result.isDone()) {
+            // In epoch 0 a slow member may be one of an old release, which must not be overlooked.
+            long wait = client.epoch() == 0 ? Math.max(grace, 3 * FIRST_GRACE_NANOS) : grace;
+            then(Survey.take(client, wait), this::plan);
+        }
+    }
+
+    private void again(ClientException obstacle) {
+        lastObstacle = obstacle;
+        client.loop.schedule(PAUSE_NANOS, this::round);
+    }
+
+    private void plan(Survey survey) {
+        if (awaitIfDecided()) {
+            return;
+        }
+        Configuration present;
+        try {
+            present = survey.configuration();
+        } catch (ClientException tooFew) {
+            unreachable(tooFew);
+            return;
+        }
+        if (!Survey.isQuorum(survey.roster(), survey.reports().keySet())) {
+            unreachable(new ClientException(
+                    Survey.agreedRefusal(survey.failures(), survey.roster(), ErrorCode.NO_QUORUM),
+                    "the present voters have no quorum for the change" + Survey.listed(survey.failures())));
+            return;
+        }
+        Configuration next = edit.apply(present.next(), survey);
+        if (next == null) {
+            if (present.epoch() == 0) {
+                result.complete(present);
+            } else {
+                awaitInForce(present);
+            }
+            return;
+        }
+        check(present, next, survey);
+        long expires = survey.reached(NodeReport::clusterNanos) + VALID_NANOS;
+        Proposal proposal = new Proposal(next, expires, ChangeRules.needsAllVoters(present, next));
+        if (!lacks(survey, proposal, survey.reports().keySet(), survey.failures())) {
+            prepare(survey, present, proposal);
+        }
+    }
+
+    private void check(Configuration present, Configuration next, Survey survey) {
+        String violation = ChangeRules.violation(present, next);
+        if (violation != null) {
+            throw new ClientException(ErrorCode.USAGE, violation);
+        }
+        if (isAdmin(present) && !isAdmin(next)) {
+            throw new ClientException(
+                    ErrorCode.USAGE, "an administrator cannot revoke its own key; connect as another one");
+        }
+        if (present.epoch() > 0) {
+            return;
+        }
+        for (int node : Survey.numbers(next.roster().members())) {
+            ClientException failure = survey.failures().get(node);
+            if (failure != null && failure.code() == ErrorCode.WRONG_VERSION) {
+                throw new ClientException(ErrorCode.WRONG_VERSION, "node " + node + ": " + failure.reason());
+            }
+            NodeReport report = survey.reports().get(node);
+            String difference = report == null ? null : Survey.difference(present, report.configuration());
+            if (difference != null) {
+                throw new ClientException(
+                        ErrorCode.WRONG_CONFIGURATION,
+                        "node " + node + " has " + difference + " than the other nodes. Before the first change, all"
+                                + " must run with the same cluster.toml and the same versions");
+            }
+        }
+    }
+
+    private boolean isAdmin(Configuration configuration) {
+        return configuration.clients().stream()
+                .anyMatch(each -> each.admin() && each.key().equals(client.setup.clientKey()));
+    }
+
+    private void prepare(Survey survey, Configuration present, Proposal proposal) {
+        Roster next = proposal.next().roster();
+        if (next.byzantine() && !present.roster().byzantine() && comparedEpoch != present.epoch()) {
+            compareStates(present, Survey.numbers(next.voters()));
+        } else if (tickedAt == Long.MIN_VALUE || client.now() - tickedAt > TIME_USABLE_NANOS) {
+            tick(survey);
+        } else {
+            collect(survey, proposal);
+        }
+    }
+
+    private void compareStates(Configuration present, List<Integer> voters) {
+        lastObstacle = new ClientException(ErrorCode.NOT_READY, "the states of the members were not compared in time");
+        CompletableFuture<Void> equal = Futures.all(present.groups().stream()
+                .map(group -> StateComparison.of(client, group, voters, deadline))
+                .toList());
+        then(equal.handle((done, failure) -> failure), failure -> {
+            if (failure == null) {
+                comparedEpoch = present.epoch();
+                round();
+            } else if (ClientException.of(failure).isFinal()) {
+                fail(ClientException.of(failure));
+            } else {
+                again(ClientException.of(failure));
+            }
+        });
+    }
+
+    /** The time of an idle group stands still. Every release can execute the end of a session that does not exist. */
+    private void tick(Survey survey) {
+        Bytes session = new ByteWriter(16)
+                .u64(client.random.nextLong())
+                .u64(client.random.nextLong())
+                .toBytes();
+        long began = client.now();
+        order(id -> Messages.end(client, id, 0, session, client.timeoutMillis(deadline)), failure -> {
+            if (failure == null) {
+                tickedAt = began;
+                // Members that were silent a moment ago are not awaited again.
+                then(survey.again(client, grace), this::plan);
+            } else if (failure.isFinal()) {
+                fail(failure);
+            } else {
+                again(new ClientException(ErrorCode.NO_QUORUM, "group 0 executes nothing: " + failure.reason()));
+            }
+        });
+    }
+
+    /** Has group 0 execute a bundle. */
+    private void order(FrameFactory bundle, Consumer<@Nullable ClientException> ended) {
+        long by = Math.min(deadline, client.now() + 3 * client.setup.timeouts().attempt());
+        CompletableFuture<Answer> asked = client.ask(new IdempotentRequests.Request(0, by, bundle, true));
+        Futures.whenDone(result, () -> asked.cancel(false));
+        lastObstacle = new ClientException(ErrorCode.NO_QUORUM, "group 0 has not answered in time");
+        then(
+                asked.thenAccept(answer ->
+                                ((Answer.QueryAnswer) answer).failure().orThrow())
+                        .handle((done, failure) -> failure),
+                failure -> ended.accept(failure == null ? null : ClientException.of(failure)));
+    }
+
+    private void collect(Survey survey, Proposal proposal) {
+        Bytes question = proposal.encode(new ByteWriter(4_096)).toBytes();
+        CompletableFuture<Poll<Ready>> asked = new Poll<Ready>(
+                        client, survey.reports().keySet())
+                .ask(
+                        node -> client.operation(node, NodeOperations.READY, question)
+                                .thenApply(answer -> ready(node, answer, survey, proposal)),
+                        ready -> ChangeRules.lacking(survey.roster(), proposal, ready.keySet()) == null,
+                        grace);
+        then(asked, poll -> {
+            if (client.epoch() != survey.history().epoch()) {
+                round();
+                return;
+            }
+            SortedMap<Integer, ClientException> failures = new TreeMap<>(poll.failures);
+            // A member that stays would stop in a configuration that it refuses.
+            SortedMap<Integer, ClientException> refusals = new TreeMap<>(failures);
+            refusals.entrySet()
+                    .removeIf(each -> !each.getValue().isFinal()
+                            || proposal.next().roster().member(each.getKey()).isEmpty());
+            if (refusals.size() >= survey.roster().oneCorrect()) {
+                throw new ClientException(
+                        refusals.values().iterator().next().code(), "the change is refused" + Survey.listed(refusals));
+            }
+            failures.putAll(survey.failures());
+            if (!lacks(survey, proposal, poll.answers.keySet(), failures)) {
+                submit(new Change.Decision(proposal, List.copyOf(poll.answers.values())));
+            }
+        });
+    }
+
+    private Ready ready(int node, Answer.AdminAnswer answer, Survey survey, Proposal proposal) {
+        if (!answer.failure().none() && answer.epoch() != survey.history().epoch()) {
+            throw new ClientException(ErrorCode.NOT_READY, "it is in epoch " + answer.epoch());
+        }
+        answer.failure().orThrow();
+        try {
+            Ready ready = Ready.decode(new ByteReader(answer.payload()));
+            // One false statement would make the whole command invalid.
+            if (ready.node() != node
+                    || !proposal.signedIn(
+                            ready,
+                            client.setup.cluster(),
+                            survey.roster(),
+                            client.known().verifier())) {
+                throw new ClientException(ErrorCode.BAD_SIGNATURE, "its statement does not have its signature");
+            }
+            return ready;
+        } catch (MalformedException e) {
+            throw new ClientException(ErrorCode.MALFORMED, "its statement cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Whether the members in {@code ready} are too few. If so, the change waits for the others or is refused. */
+    private boolean lacks(
+            Survey survey, Proposal proposal, Set<Integer> ready, SortedMap<Integer, ClientException> failures) {
+        Roster present = survey.roster();
+        String lacking = ChangeRules.lacking(present, proposal, ready);
+        if (lacking == null) {
+            return false;
+        }
+        // A learner that is to vote may not have been started yet.
+        Set<Integer> expected = new TreeSet<>(ready);
+        failures.forEach((node, failure) -> {
+            boolean promoted = present.voter(node).isEmpty()
+                    && proposal.next().roster().voter(node).isPresent();
+            if (failure.code() == ErrorCode.NOT_READY || (promoted && !failure.isFinal())) {
+                expected.add(node);
+                MemberProgress seen = survey.progress(present.member(node).orElseThrow());
+                progress.accept(new MemberProgress(seen.member(), seen.epoch(), seen.lag(), failure.reason()));
+            }
+            if (failure.code() == ErrorCode.TIMEOUT) {
+                grace = Math.min(2 * grace, client.setup.timeouts().attempt());
+            }
+        });
+        String message = lacking + Survey.listed(failures);
+        if (ChangeRules.lacking(present, proposal, expected) == null) {
+            unreachableSince = Long.MAX_VALUE;
+            again(new ClientException(ErrorCode.NOT_READY, message));
+        } else {
+            unreachable(new ClientException(ErrorCode.NO_QUORUM, message));
+        }
+        return true;
+    }
+
+    /** Members that are needed do not answer. One lost connection is no reason to refuse the change. */
+    private void unreachable(ClientException why) {
+        unreachableSince = Math.min(unreachableSince, client.now());
+        boolean lasting =
+                client.now() - unreachableSince >= client.setup.timeouts().attempt();
+        if (why.isFinal() || (lasting && submitted.isEmpty())) {
+            fail(why);
+        } else {
+            again(why);
+        }
+    }
+
+    private void submit(Change.Decision decision) {
+        Configuration next = decision.next();
+        Bytes encoded = decision.encode();
+        if (encoded.length() > client.setup.limits().bundleBytes()) {
+            throw new ClientException(
+                    ErrorCode.USAGE,
+                    "the change has " + encoded.length() + " bytes; limits.bundle-bytes is "
+                            + client.setup.limits().bundleBytes());
+        }
+        boolean first = submitted.isEmpty();
+        if (!submitted.contains(next)) {
+            submitted.add(next);
+        }
+        order(id -> Messages.change(client, id, encoded, client.timeoutMillis(deadline)), failure -> {
+            if (failure == null) {
+                decided = next;
+                awaitInForce(next);
+            } else if (first && failure.code() == ErrorCode.MALFORMED) {
+                submitted.clear();
+                fail(failure);
+            } else {
+                // The certificates tell whether this change or another one has ended the epoch.
+                tickedAt = Long.MIN_VALUE;
+                again(failure);
+            }
+        });
+    }
+
+    private boolean awaitIfDecided() {
+        EpochHistory history = client.history();
+        for (Configuration next : submitted) {
+            if (next.epoch() <= history.epoch()
+                    && history.into(next.epoch()).handover().configuration().equals(next.digest())) {
+                decided = next;
+                awaitInForce(next);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Members of the old epoch are needed until a quorum of the new voters has committed an entry in every group. */
+    private void awaitInForce(Configuration configuration) {
+        if (result.isDone()) {
+            return;
+        }
+        EpochHistory history = client.history();
+        Roster roster = history.roster();
+        boolean proved = history.epoch() >= configuration.epoch();
+        // The quorum that answers first need not be the one that has settled.
+        long wait = settling;
+        settling = Math.min(
+                settling + SETTLING_PAUSE_NANOS, client.setup.timeouts().attempt());
+        CompletableFuture<Poll<NodeReport>> asked = new Poll<NodeReport>(client, Survey.numbers(roster.members()))
+                .ask(
+                        node -> Survey.report(client, node),
+                        reports -> client.history() != history || Survey.isQuorum(roster, reports.keySet()),
+                        wait);
+        then(asked, poll -> {
+            List<Integer> settled = poll.answers.values().stream()
+                    .filter(report -> report.settledIn(configuration.epoch())
+                            && configuration.groups().stream()
+                                    .allMatch(group -> report.groups().containsKey(group.id())))
+                    .map(NodeReport::node)
+                    .toList();
+            if (proved && Survey.isQuorum(roster, settled)) {
+                result.complete(configuration);
+                return;
+            }
+            lastObstacle = new ClientException(
+                    ErrorCode.NOT_READY,
+                    "only the nodes " + settled + " run in epoch " + configuration.epoch()
+                            + Survey.listed(poll.failures));
+            client.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));
+        });
+    }
+}

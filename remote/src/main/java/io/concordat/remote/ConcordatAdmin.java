@@ -1,0 +1,341 @@
+package io.concordat.remote;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.client.ClientException;
+import io.concordat.client.ClientShutdown;
+import io.concordat.client.ClusterChanges;
+import io.concordat.client.ClusterClient;
+import io.concordat.client.MemberAddress;
+import io.concordat.client.MemberProgress;
+import io.concordat.client.internal.Futures;
+import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.net.Ed25519Key;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Changes a running cluster: members, keys, settings, groups, versions and the protocol.
+ *
+ * <pre>{@code
+ * try (ConcordatAdmin admin = ConcordatAdmin.connect(Path.of("c/admin.toml"))) {
+ *     admin.set("protocol", "pbft");
+ *     admin.remove(5);
+ * }
+ * }</pre>
+ *
+ * <p>Each call blocks until its change is in force, and follows the rules of {@link ClusterChanges}. It throws {@link
+ * ClientException} with the reason and the node. After TIMEOUT the change may take effect; after any other code it does
+ * not. Thread-safe.
+ */
+public final class ConcordatAdmin implements AutoCloseable {
+    private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Connected connected;
+    private final ClusterChanges changes;
+    private final Duration timeout;
+
+    private record Connected(ClientResources resources, ClusterClient client, AtomicBoolean closed) {}
+
+    private ConcordatAdmin(Connected connected, ClusterChanges changes, Duration timeout) {
+        this.connected = connected;
+        this.changes = changes;
+        this.timeout = timeout;
+    }
+
+    private static ConcordatAdmin of(KnownCluster cluster, ClientFile identity, Duration timeout) {
+        ClientResources resources = new ClientResources(cluster, identity, 1);
+        ClusterClient client = resources.newClientOfAllGroups();
+        return new ConcordatAdmin(
+                new Connected(resources, client, new AtomicBoolean()), ClusterChanges.through(client), timeout);
+    }
+
+    /** With {@code cluster.toml} in the same directory, and a minute for each call. */
+    public static ConcordatAdmin connect(Path adminFile) {
+        return connect(adminFile, adminFile.resolveSibling(ClusterFile.NAME), USUAL_TIMEOUT);
+    }
+
+    /** As {@link ConcordatClient#connect(Path, Path, Duration)}, with the identity of an administrator. */
+    public static ConcordatAdmin connect(Path adminFile, Path clusterFile, Duration timeout) {
+        try {
+            return of(KnownCluster.read(clusterFile), ClientFile.read(adminFile), timeout);
+        } catch (ConfigRefused e) {
+            throw e.asIllegalArgument();
+        }
+    }
+
+    /** As {@link ConcordatClient#connectWithText}. */
+    public static ConcordatAdmin connectWithText(String adminToml, String clusterToml, Duration timeout) {
+        try {
+            return of(
+                    KnownCluster.of(ClusterFile.parse(clusterToml, "the text of " + ClusterFile.NAME)),
+                    ClientFile.parse(adminToml, "the text of " + ClientFile.ADMIN),
+                    timeout);
+        } catch (ConfigRefused e) {
+            throw e.asIllegalArgument();
+        }
+    }
+
+    /** For a node, which has its epochs in memory. No file is read or written. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public static ConcordatAdmin open(ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
+        return of(new KnownCluster(first, history, null), identity, timeout);
+    }
+
+    /** The same connection with another timeout for each call. */
+    public ConcordatAdmin within(Duration limit) {
+        return new ConcordatAdmin(connected, changes, limit);
+    }
+
+    /** The same connection. {@code listener} is called, on another thread, while a change waits for a member. */
+    public ConcordatAdmin onProgress(Consumer<MemberProgress> listener) {
+        return new ConcordatAdmin(connected, changes.onProgress(listener), timeout);
+    }
+
+    /** The same changes as futures. */
+    public ClusterChanges changes() {
+        return changes;
+    }
+
+    /** The epochs that this client has verified so far. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public EpochHistory history() {
+        return connected.client.history();
+    }
+
+    /** The newest configuration that a member can prove. */
+    public Configuration configuration() {
+        return await(changes.configuration(timeout));
+    }
+
+    /** Voters and learners with address, epoch and lag, also those that do not answer. */
+    public List<MemberProgress> members() {
+        return await(changes.members(timeout));
+    }
+
+    /** As {@link ClusterChanges#addLearner}, without a name. */
+    public ClusterMember addLearner(Bytes publicKey, MemberAddress at) {
+        return addLearner(publicKey, at, "");
+    }
+
+    /** As {@link ClusterChanges#addLearner}. */
+    public ClusterMember addLearner(Bytes publicKey, MemberAddress at, String name) {
+        return await(changes.addLearner(publicKey, at, name, timeout));
+    }
+
+    /** As {@link ClusterChanges#promote}. */
+    public Configuration promote(int node) {
+        return await(changes.promote(node, timeout));
+    }
+
+    /** As {@link ClusterChanges#remove}. */
+    public Configuration remove(int node) {
+        return await(changes.remove(node, timeout));
+    }
+
+    /** As {@link ClusterChanges#replace}. */
+    public Configuration replace(int node, int with) {
+        return await(changes.replace(node, with, timeout));
+    }
+
+    /** As {@link ClusterChanges#move}. */
+    public Configuration move(int node, MemberAddress to) {
+        return await(changes.move(node, to, timeout));
+    }
+
+    /** As {@link ClusterChanges#rotateKey}. */
+    public Configuration rotateKey(int node) {
+        return await(changes.rotateKey(node, timeout));
+    }
+
+    public List<EnrolledClient> clients() {
+        return configuration().clients();
+    }
+
+    /** As {@link ClusterChanges#addClient}. */
+    public Configuration addClient(EnrolledClient client) {
+        return await(changes.addClient(client, timeout));
+    }
+
+    /** Draws a key and enrols it. Returns the content of its {@code client.toml}, which is a secret. */
+    public String addClient(String name, boolean admin) {
+        Ed25519Key key = Ed25519Key.generate(new SecureRandom());
+        addClient(checked(() -> new EnrolledClient(name, key.publicKey(), admin)));
+        return new ClientFile(key, admin).write();
+    }
+
+    /** As {@link ClusterChanges#revokeClient}. */
+    public Configuration revokeClient(Bytes publicKey) {
+        return await(changes.revokeClient(publicKey, timeout));
+    }
+
+    /** By its name or its key in hex. A text that matches no client is refused, because it may be a typing error. */
+    public Configuration revokeClient(String nameOrKey) {
+        List<EnrolledClient> all = clients();
+        for (EnrolledClient client : all) {
+            if ((!nameOrKey.isEmpty() && client.name().equals(nameOrKey))
+                    || client.key().toHex().equals(nameOrKey.toLowerCase(Locale.ROOT))) {
+                return revokeClient(client.key());
+            }
+        }
+        List<String> names = all.stream()
+                .map(EnrolledClient::name)
+                .filter(name -> !name.isEmpty())
+                .toList();
+        throw new ClientException(
+                ErrorCode.USAGE, "no enrolled client has the name or key '" + nameOrKey + "'; the names are " + names);
+    }
+
+    /** Changes an agreed key, also {@code protocol}, {@code services} and {@code groups}. */
+    public Configuration set(String key, String value) {
+        requireAgreed(key);
+        if (!ConfigKeys.OUTSIDE_SETTINGS.contains(key)) {
+            return set(Map.of(key, value));
+        }
+        if (key.equals("protocol")) {
+            checked(() -> Protocols.named(ClusterFile.protocolName(value)));
+            return await(changes.setProtocol(value, timeout));
+        }
+        List<String> names = Arrays.stream(value.split(",", -1))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+        List<GroupDefinition> groups = configuration().groups();
+        if (key.equals("services")) {
+            requireKept("services", groups.get(0).services(), names);
+            return await(changes.addServices(groups.get(0).name(), names, timeout));
+        }
+        requireKept("groups", groups.stream().skip(1).map(GroupDefinition::name).toList(), names);
+        return await(changes.addGroups(names, timeout));
+    }
+
+    /** Changes several settings in one step, for those that depend on each other. */
+    public Configuration set(Map<String, String> settings) {
+        settings.forEach((key, value) -> {
+            ConfigKey known = requireAgreed(key);
+            if (ConfigKeys.OUTSIDE_SETTINGS.contains(key)) {
+                throw new ClientException(ErrorCode.USAGE, key + " is changed by itself, not with other keys");
+            }
+            checked(() -> known.portable(value));
+        });
+        return changeSettings(values -> values.putAll(settings));
+    }
+
+    /** Gives an agreed key its default. */
+    public Configuration unset(String key) {
+        ConfigKey known = requireAgreed(key);
+        return ConfigKeys.OUTSIDE_SETTINGS.contains(key)
+                ? set(key, known.otherwise())
+                : changeSettings(values -> values.remove(key));
+    }
+
+    private Configuration changeSettings(Consumer<Map<String, String>> edit) {
+        return change(next -> {
+            TreeMap<String, String> values = new TreeMap<>(next.settings().values());
+            edit.accept(values);
+            return checked(() -> {
+                Settings settings = ConfigKeys.explicit(Settings.of(values));
+                ConfigKeys.limits(settings);
+                Protocols.checkSettings(next.roster().protocol(), settings);
+                return next.withSettings(settings);
+            });
+        });
+    }
+
+    private static ConfigKey requireAgreed(String key) {
+        ConfigKey known = checked(() -> ConfigKeys.named(key));
+        if (known.scope() != ConfigKey.Scope.CLUSTER) {
+            throw new ClientException(
+                    ErrorCode.USAGE, key + " belongs to one node; change it in node.toml and restart that node");
+        }
+        return known;
+    }
+
+    private static void requireKept(String key, List<String> present, List<String> wanted) {
+        if (!wanted.containsAll(present)) {
+            throw new ClientException(ErrorCode.USAGE, key + " can only be added; the value must keep " + present);
+        }
+    }
+
+    /** As {@link ClusterChanges#addGroup}. */
+    public Configuration addGroup(String name, List<String> services) {
+        return await(changes.addGroup(name, services, timeout));
+    }
+
+    /** As {@link ClusterChanges#addServices}. */
+    public Configuration addServices(String group, List<String> services) {
+        return await(changes.addServices(group, services, timeout));
+    }
+
+    /** As {@link ClusterChanges#upgrade}. */
+    public Configuration upgrade() {
+        return await(changes.upgrade(timeout));
+    }
+
+    /** As {@link ClusterChanges#renew}. */
+    public Configuration renew() {
+        return await(changes.renew(timeout));
+    }
+
+    /** As {@link ClusterChanges#change}. */
+    public Configuration change(UnaryOperator<Configuration> edit) {
+        return await(changes.change(edit, timeout));
+    }
+
+    private static <T> T checked(Supplier<T> input) {
+        try {
+            return input.get();
+        } catch (ConfigRefused e) {
+            throw new ClientException(
+                    e.code(), String.valueOf(e.asIllegalArgument().getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(ErrorCode.USAGE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Each of these futures ends by its deadline. */
+    private static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.get();
+        } catch (InterruptedException e) {
+            future.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new ClientException(ErrorCode.TIMEOUT, "the thread was interrupted; a change may still take effect");
+        } catch (ExecutionException e) {
+            throw Futures.cause(e) instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException(Futures.cause(e));
+        }
+    }
+
+    /** Also closes the results of {@link #within} and {@link #onProgress}. */
+    @Override
+    public void close() {
+        if (connected.closed.compareAndSet(false, true)) {
+            ClientShutdown.closeAll(List.of(connected.client));
+            connected.resources.release();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.concordat.remote;
+
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client starts from.
+ *
+ * @param first epoch 0
+ * @param directory where the file of later epochs is kept; null if there is none
+ */
+record KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path directory) {
+    static KnownCluster of(ClusterFile first) {
+        return new KnownCluster(first, first.history(), null);
+    }
+
+    /** With the epochs that {@code directory} holds. Throws {@link ConfigRefused} if their file is damaged. */
+    static KnownCluster in(Path directory, ClusterFile first) {
+        try {
+            return new KnownCluster(first, EpochsFile.read(directory, first), directory);
+        } catch (ConfigRefused e) {
+            if (e.code() != ErrorCode.WRONG_CLUSTER) {
+                throw e;
+            }
+            // A client has left it there before cluster.toml was replaced by that of another cluster.
+            return new KnownCluster(first, first.history(), directory);
+        }
+    }
+
+    /** Reads {@code clusterFile} and the epochs beside it. Throws {@link ConfigRefused}. */
+    static KnownCluster read(Path clusterFile) {
+        return in(clusterFile.toAbsolutePath().resolveSibling(""), ClusterFile.read(clusterFile));
+    }
+}
