@@ -59,4 +59,12 @@ final class ListenAddress {
             return false;
         }
     }
+
+    /** A socket that was bound to 0.0.0.0 may report the IPv6 address of all interfaces. */
+    static boolean same(InetSocketAddress bound, InetSocketAddress wanted) {
+        return bound.equals(wanted)
+                || (bound.getPort() == wanted.getPort()
+                        && bound.getAddress().isAnyLocalAddress()
+                        && wanted.getAddress().isAnyLocalAddress());
+    }
 }

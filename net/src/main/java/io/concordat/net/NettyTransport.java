@@ -65,7 +65,10 @@ public final class NettyTransport implements Transport {
 
     private final Executor clientHandshakes;
 
-    private boolean closed;
+    /** Not this object's lock, which is held while a port is opened: a new epoch must not wait for that. */
+    private final Object reviewing = new Object();
+
+    private volatile boolean closed;
 
     /** An agreed key that only nodes compare: the revision of the rules by which they execute a log. */
     public static final String ENGINE = "engine-revision";
@@ -153,12 +156,14 @@ public final class NettyTransport implements Transport {
         inbox.listen(listener);
     }
 
-    private synchronized void review() {
-        PeerPort peers = peerRole;
-        ClientPort clients = clientRole;
-        if (peers != null && clients != null && !closed) {
-            peers.review();
-            clients.review();
+    private void review() {
+        synchronized (reviewing) {
+            PeerPort peers = peerRole;
+            ClientPort clients = clientRole;
+            if (peers != null && clients != null && !closed) {
+                peers.review();
+                clients.review();
+            }
         }
     }
 
@@ -174,9 +179,50 @@ public final class NettyTransport implements Transport {
      */
     public synchronized void bind() {
         if (peerPort == null && !closed) {
-            Channel peers = listen(config.peerListen(), true);
+            Channel peers = open(ListenAddress.resolve(config.peerListen(), lookup), true);
             peerPort = peers;
-            clientPort = listen(config.clientListen(), false);
+            clientPort = open(ListenAddress.resolve(config.clientListen(), lookup), false);
+        }
+    }
+
+    /**
+     * Listens at these addresses from now on. Open connections stay. Waits for the sockets, as {@link #bind} does.
+     *
+     * @throws UncheckedIOException if a port cannot be opened; both stay where they were
+     */
+    public void listen(InetSocketAddress forPeers, InetSocketAddress forClients) {
+        InetSocketAddress peersAt = ListenAddress.resolve(forPeers, lookup);
+        InetSocketAddress clientsAt = ListenAddress.resolve(forClients, lookup);
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            Channel peers = keptOrOpened(peerPort, peersAt, true);
+            Channel clients;
+            try {
+                clients = keptOrOpened(clientPort, clientsAt, false);
+            } catch (UncheckedIOException e) {
+                closeUnless(peers, peerPort);
+                throw e;
+            }
+            closeUnless(peerPort, peers);
+            closeUnless(clientPort, clients);
+            peerPort = peers;
+            clientPort = clients;
+            if (peerRole != null) {
+                accept(peers);
+                accept(clients);
+            }
+        }
+    }
+
+    private Channel keptOrOpened(@Nullable Channel port, InetSocketAddress address, boolean forPeers) {
+        return port != null && ListenAddress.same(bound(port), address) ? port : open(address, forPeers);
+    }
+
+    private static void closeUnless(@Nullable Channel port, @Nullable Channel kept) {
+        if (port != null && !port.equals(kept)) {
+            port.close().awaitUninterruptibly();
         }
     }
 
@@ -195,7 +241,7 @@ public final class NettyTransport implements Transport {
                     config.self());
         }
         loops.every(STALL_CHECK_MILLIS, () -> closeStalled(STALL_NANOS));
-        port.review();
+        review();
         accept(peerPort);
         accept(clientPort);
         PeerVisits visits = new PeerVisits(connector, exchange);
@@ -279,7 +325,9 @@ public final class NettyTransport implements Transport {
             if (closed) {
                 return;
             }
-            closed = true;
+            synchronized (reviewing) {
+                closed = true;
+            }
         }
         PeerPort peers = peerRole;
         if (peers != null) {
@@ -294,8 +342,7 @@ public final class NettyTransport implements Transport {
         return peers == null ? null : peers.link(node);
     }
 
-    private Channel listen(InetSocketAddress wanted, boolean forPeers) {
-        InetSocketAddress address = ListenAddress.resolve(wanted, lookup);
+    private Channel open(InetSocketAddress address, boolean forPeers) {
         PendingHandshakes pending =
                 new PendingHandshakes(() -> endpoint.limits().halfOpenConnections(), counters);
         // A member opens a connection per lane, and all members may come at once.

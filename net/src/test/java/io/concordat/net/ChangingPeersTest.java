@@ -1,6 +1,7 @@
 package io.concordat.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
@@ -10,6 +11,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.net.ChangingCluster.Member;
 import io.concordat.net.Recorder.Report;
 import io.concordat.transport.Transport.Lane;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -170,6 +173,27 @@ class ChangingPeersTest {
             one.transport.locate(2, cluster.node(2).transport.peerAddress());
             one.follow(cluster.change(same -> same));
             cluster.node(2).start(cluster.newest());
+            assertThat(one.reports.next().what()).isEqualTo("connected 2");
+        }
+    }
+
+    @Test
+    void aNodeMovesItsPortsWithoutLosingALinkOrStaysIfOneIsTaken() throws Exception {
+        try (ChangingCluster cluster = new ChangingCluster(true, "raft", 3)) {
+            NettyTransport three = cluster.node(3).start(cluster.at(0)).transport;
+            Member one = cluster.node(1).start(cluster.at(0));
+            one.reports.await("connected 3");
+            InetSocketAddress peers = three.peerAddress();
+            InetSocketAddress clients = three.clientAddress();
+            assertThatThrownBy(() -> three.listen(TestCluster.loopback(0), one.transport.clientAddress()))
+                    .isInstanceOf(UncheckedIOException.class);
+            assertThat(three.peerAddress()).isEqualTo(peers);
+
+            three.listen(TestCluster.loopback(0), clients);
+            assertThat(three.peerAddress()).isNotEqualTo(peers);
+            assertThat(three.clientAddress()).isEqualTo(clients);
+            cluster.node(2).transport.locate(3, three.peerAddress());
+            cluster.node(2).start(cluster.at(0)).reports.await("connected 3");
             assertThat(one.reports.next().what()).isEqualTo("connected 2");
         }
     }

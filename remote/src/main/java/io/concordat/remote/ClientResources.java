@@ -86,13 +86,22 @@ final class ClientResources {
                         ioThreads),
                 ConfigKeys::same);
         this.threads = new ClientThreads();
-        dialer.follow(known.history());
+        follow(known.history());
         dialer.onEpochs(this::learn);
         epochs.listen(this::learned);
     }
 
+    private void follow(EpochHistory history) {
+        Configuration configuration = history.configuration();
+        if (configuration == null) {
+            dialer.follow(history);
+        } else {
+            dialer.follow(history, epochs.limits(configuration));
+        }
+    }
+
     private void learned(EpochHistory history) {
-        dialer.follow(history);
+        follow(history);
         if (directory != null) {
             try {
                 callbacks().execute(this::save);
