@@ -2,6 +2,7 @@ package io.concordat;
 
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
+import io.concordat.change.internal.MachineVersions;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.internal.Libraries;
@@ -32,14 +33,16 @@ public final class NodeBuilder {
     private final SortedMap<String, String> settings = new TreeMap<>();
     private Consumer<String> failed = reason -> LOG.error("the node has stopped: {}", reason);
     private boolean alone;
+    private String address = "";
+    private boolean opensPorts;
 
     NodeBuilder(@Nullable Path home) {
         this.home = home;
     }
 
     /**
-     * Makes this a group of one member under Raft: {@code name=host:port}. It opens no port, so the address is not
-     * used. Create groups of several members with {@code concordat init}.
+     * Makes this a group of one member under Raft: {@code name=host:port}. Without {@link #openPorts} the address is
+     * not used. Create groups of several members with {@code concordat init}.
      */
     public NodeBuilder raft(String member) {
         if (member.indexOf(',') >= 0) {
@@ -50,6 +53,18 @@ public final class NodeBuilder {
             throw new IllegalArgumentException("'" + member + "' is not name=host:port");
         }
         alone = true;
+        address = member.substring(member.indexOf('=') + 1);
+        return this;
+    }
+
+    /**
+     * Lets the group of one of {@link #raft} listen on its address, and for clients on the next port, so that members
+     * can be added. The directory keeps its data and becomes that of an ordinary node, with {@code cluster.toml} and
+     * the administrator's identity {@code admin.toml}. There is no way back, and from then on an administrator changes
+     * addresses, versions and agreed settings.
+     */
+    public NodeBuilder openPorts() {
+        opensPorts = true;
         return this;
     }
 
@@ -65,15 +80,18 @@ public final class NodeBuilder {
      * Runs a state machine as the group {@code name}: {@code host("ledger", Ledger::new)}. The supplier is called at
      * the start, when a snapshot replaces the state, and after a failed command. The names of a group of one are fixed
      * at its first start. Those of a cluster are in {@code cluster.toml} ({@code concordat init DIR --group NAME}), so
-     * that all members run the same groups.
+     * that all members run the same groups. A machine for a group that the cluster lacks is unused until the group is
+     * added.
+     *
+     * <p>A further call with the same name adds a newer {@linkplain StateMachine#version version}. The cluster runs its
+     * present version until an administrator upgrades it; a new group begins with the oldest. A group of one
+     * activates the newest version when it starts.
      */
     public NodeBuilder host(String name, Supplier<StateMachine> machines) {
         if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
             throw new IllegalArgumentException("'" + name + "' is not a group's name: letters, digits, . _ -");
         }
-        if (this.machines.putIfAbsent(name, machines) != null) {
-            throw new IllegalArgumentException("the group '" + name + "' is mounted twice");
-        }
+        this.machines.merge(name, machines, MachineVersions::append);
         return this;
     }
 
@@ -116,12 +134,19 @@ public final class NodeBuilder {
         if (member == null && machines.isEmpty()) {
             throw new IllegalStateException("nothing to replicate: mount a state machine with host(name, machine)");
         }
+        if (opensPorts && (!alone || home == null)) {
+            throw new IllegalStateException(
+                    "openPorts() is for a group of one with a directory: node(directory).raft(…)");
+        }
         // A file channel closes itself in an interrupted thread, also one that a class loader reads from.
         boolean interrupted = Thread.interrupted();
         try {
             Libraries.check();
             NodeProvider provider =
                     provider(Providers.find(NodeBuilder.class, from -> ServiceLoader.load(NodeProvider.class, from)));
+            if (opensPorts && home != null) {
+                return provider.startAloneWithPorts(home, address, machines, settings, failed);
+            }
             return member == null
                     ? provider.startAlone(home, machines, settings, failed)
                     : provider.start(member, machines, settings, failed);

@@ -2,6 +2,7 @@ package io.concordat;
 
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
+import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -37,4 +38,19 @@ public interface NodeProvider {
             SortedMap<String, String> settings,
             Consumer<String> failed)
             throws StartRefused;
+
+    /**
+     * As {@link #startAlone}, but turns {@code home} into the directory of a member with ports.
+     *
+     * @param address {@code host:port}; clients use the next port
+     */
+    default Node startAloneWithPorts(
+            Path home,
+            String address,
+            SortedMap<String, Supplier<StateMachine>> machines,
+            SortedMap<String, String> settings,
+            Consumer<String> failed)
+            throws StartRefused {
+        throw new StartRefused(ErrorCode.WRONG_VERSION, getClass().getName() + " opens no ports for a group of one");
+    }
 }

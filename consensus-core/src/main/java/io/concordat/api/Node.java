@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import io.concordat.change.Configuration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -15,6 +16,26 @@ public interface Node extends AutoCloseable {
 
     /** Who leads the group, as this node sees it now. Throws like {@link #group}. */
     GroupStatus status(String group);
+
+    /**
+     * The members, client keys, groups, versions and settings with which this node runs now. A node that is catching up
+     * may be in an earlier epoch than the others. Never blocks.
+     *
+     * @throws UnsupportedOperationException for a node that this library did not make
+     */
+    default Configuration configuration() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no configuration");
+    }
+
+    /**
+     * Calls {@code listener} with the newest {@link #configuration} after a change of the cluster: changes in quick
+     * succession may be reported as one. The groups that it names can be used by then.
+     *
+     * @return a handle; closing it removes the listener
+     */
+    default AutoCloseable onConfigurationChange(Consumer<Configuration> listener) {
+        return () -> {};
+    }
 
     /** Why this node is not ready, for all its groups; empty if it is ready. Never blocks. */
     default List<Condition> conditions() {

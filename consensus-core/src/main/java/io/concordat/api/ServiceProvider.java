@@ -2,6 +2,7 @@ package io.concordat.api;
 
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,15 @@ public interface ServiceProvider {
     /** As {@link #create(Limits)}, with the settings on which all members agree. */
     default StateMachine create(Limits limits, Settings settings) {
         return create(limits);
+    }
+
+    /**
+     * The providers of earlier versions of this service, oldest first. A cluster runs its present version until an
+     * administrator upgrades it; a new cluster begins with the oldest. Versions are told apart by {@link
+     * StateMachine#version} under the default limits and settings.
+     */
+    default List<ServiceProvider> olderVersions() {
+        return List.of();
     }
 
     /** Creates what runs beside the machines of one group on one node; empty if the service has no such part. */

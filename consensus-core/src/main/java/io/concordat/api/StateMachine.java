@@ -39,12 +39,17 @@ public interface StateMachine {
     default void open(KeyedState state) {}
 
     /**
-     * The version of the commands' meaning. Change it whenever a command may get another result or effect than before:
-     * replicas refuse to execute old commands under a new version. Called before {@link #open}.
+     * The version of the commands' meaning. Change it whenever a command may get another result or effect than before.
+     * Called before {@link #open}.
      *
-     * <p>For a state that the old version has written, {@link #nextDeadline} of the new version must not be later than
-     * that of the old one. A replica asks the new version whether a timer has run since its snapshot. A later deadline
-     * hides that timer, and replicas may diverge. Store deadlines in the state instead of computing them.
+     * <p>A program hosts the new version beside the old one, and an administrator activates it when all members have
+     * it. All replicas then change at the same entry of the log: the new version is opened on the state of the old one,
+     * with its timers, and may convert that state in {@link #open}. No replica executes an entry under another version
+     * than the others.
+     *
+     * <p>A cluster that has never changed can also be stopped and started with the new version alone, right after a
+     * snapshot. Only for that way, {@link #nextDeadline} of the new version must not be later than that of the old one:
+     * a later deadline hides a timer that has run since the snapshot, and replicas may diverge.
      */
     default String version() {
         return "1";

@@ -89,7 +89,7 @@ public record ClusterInit(
                 List.of(admin.key().publicKey()),
                 groups,
                 Settings.of(agreed));
-        StateMachines.services(services, cluster.settings());
+        MachineCatalog.checkServices(services, cluster.settings());
         ConfigKeys.limits(cluster.settings());
         writeAll(cluster, keys, programs, client, admin);
         return cluster;

@@ -25,7 +25,11 @@ final class GroupDiagnosis {
     private final WriteComparison writes = new WriteComparison(Printable::of);
     private final Deque<FailedCall> failures = new ArrayDeque<>();
 
-    Supplier<StateMachine> watch(int member, Supplier<StateMachine> machines) {
+    /** {@code beginsEmpty}: false for a member whose first state may come from the others. */
+    Supplier<StateMachine> watch(int member, boolean beginsEmpty, Supplier<StateMachine> machines) {
+        if (!beginsEmpty) {
+            writes.skipFirstOpen(member);
+        }
         return () -> new DiagnosedMachine(machines.get(), member, writes, this::failed);
     }
 

@@ -4,40 +4,57 @@ import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
+import io.concordat.change.Configuration;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A node in this process: its replicas, by the names of their groups. */
 abstract class HostedNode implements Node {
     final HostSetup setup;
     final ReplicaHost host;
     final MeterBindings meters;
-    private final SortedMap<String, Integer> groups = new TreeMap<>();
+    private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
+    private final @Nullable Configuration fixed;
 
-    /** Starts the replicas. After an exception, disk, transport and runtime still belong to the caller. */
-    HostedNode(HostSetup setup) throws StartRefused {
-        this.setup = setup;
-        setup.groups().forEach(group -> groups.put(group.name(), group.id()));
-        this.host = ReplicaHost.start(setup);
+    /**
+     * Starts the replicas. After an exception, disk, transport and runtime still belong to the caller.
+     *
+     * @param changes false for a node that stays in the newest epoch of {@code epochs}
+     */
+    HostedNode(NodeEpochs epochs, boolean changes) throws StartRefused {
+        this.fixed = changes ? null : epochs.newest();
+        this.setup = epochs.setup(epochs.newest());
+        this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
         this.meters = new MeterBindings(setup, host);
+    }
+
+    /** Call it after an epoch was learned or entered. */
+    void followEpoch() {
+        listeners.changed();
     }
 
     /** Why a node does not start; throws what is a defect and no reason. */
     static StartRefused refused(Exception e) {
         if (e instanceof StartRefused known) {
             return known;
+        } else if (e instanceof ConfigRefused config) {
+            String expected = config.expected().isEmpty() ? "" : "; expected: " + config.expected();
+            return new StartRefused(config.code(), config.getMessage() + expected, config);
         } else if (e instanceof MachineFailure machine) {
             return machine.refusal();
         } else if (e instanceof RuntimeException defect && !(e instanceof UncheckedIOException)) {
@@ -49,6 +66,8 @@ abstract class HostedNode implements Node {
 
     /** Throws {@link IllegalArgumentException} with the names of all groups if there is no such group. */
     final int number(String group) {
+        SortedMap<String, Integer> groups = new TreeMap<>();
+        host.groups().forEach((id, name) -> groups.put(name, id));
         Integer number = groups.get(group);
         if (number == null) {
             throw new IllegalArgumentException("no group '" + group + "'; there are " + groups.keySet());
@@ -59,6 +78,16 @@ abstract class HostedNode implements Node {
     @Override
     public int id() {
         return setup.self();
+    }
+
+    @Override
+    public Configuration configuration() {
+        return fixed == null ? host.configuration() : fixed;
+    }
+
+    @Override
+    public AutoCloseable onConfigurationChange(Consumer<Configuration> listener) {
+        return listeners.add(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override
@@ -87,7 +116,7 @@ abstract class HostedNode implements Node {
     /** The metrics of the groups by their names, for any thread. */
     final SortedMap<String, StatusReply> metrics() {
         SortedMap<String, StatusReply> metrics = new TreeMap<>();
-        groups.forEach((name, number) -> metrics.put(name, host.metrics(number)));
+        host.groups().forEach((number, name) -> metrics.put(name, host.metrics(number)));
         return metrics;
     }
 }

@@ -5,17 +5,14 @@ import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.engine.ChangeFeed;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
-import io.concordat.remote.Protocols;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,7 +35,7 @@ public final class MemberProvider implements NodeProvider {
             ClientFile.read(home.resolve(ClientFile.NAME)); // a program that could not use its node does not start
             return RunningNode.start(own, home, machines, later, UnaryOperator.identity());
         } catch (ConfigRefused e) {
-            throw refused(e);
+            throw HostedNode.refused(e);
         }
     }
 
@@ -51,28 +48,24 @@ public final class MemberProvider implements NodeProvider {
             throws StartRefused {
         try {
             ConfigKeys.checkAlone(settings);
-            Settings known = Settings.of(settings);
-            LocalMember.Options options =
-                    new LocalMember.Options(Protocols.named("raft"), machines, known, ConfigKeys.limits(known), failed);
-            List<String> groups = List.copyOf(machines.keySet());
-            LocalCluster cluster =
-                    home == null ? LocalCluster.create(1, groups) : SingleMemberFile.openOrCreate(home, groups);
-            Disk disk;
-            if (home == null) {
-                disk = new InMemoryDisk();
-                cluster.format(disk, SingleMemberFile.MEMBER);
-            } else {
-                disk = SingleMemberFile.openDisk(home, cluster);
-            }
-            return LocalMember.start(cluster, SingleMemberFile.MEMBER, options.network(), disk, options);
-        } catch (ConfigRefused e) {
-            throw refused(e);
-        } catch (IOException e) {
+            return new SingleMember(home, machines, Settings.of(settings), failed).start(null);
+        } catch (ConfigRefused | MachineFailure | IOException e) {
             throw HostedNode.refused(e);
         }
     }
 
-    private static StartRefused refused(ConfigRefused e) {
-        return new StartRefused(e.code(), e.getMessage() + "; expected: " + e.expected(), e);
+    @Override
+    public Node startAloneWithPorts(
+            Path home,
+            String address,
+            SortedMap<String, Supplier<StateMachine>> machines,
+            SortedMap<String, String> settings,
+            Consumer<String> failed)
+            throws StartRefused {
+        try {
+            return start(home, machines, SingleMemberPorts.open(home, address, machines, settings), failed);
+        } catch (ConfigRefused | MachineFailure | IOException e) {
+            throw HostedNode.refused(e);
+        }
     }
 }

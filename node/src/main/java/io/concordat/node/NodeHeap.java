@@ -1,10 +1,9 @@
 package io.concordat.node;
 
+import io.concordat.change.Configuration;
 import io.concordat.config.Settings;
-import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.HeapBudget;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,10 +19,12 @@ record NodeHeap(Settings agreed, int groups, long changes, long real) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHeap.class);
     private static final long MIB = 1 << 20;
 
-    static NodeHeap of(Settings agreed, Settings own, List<HostedGroup> groups) {
-        boolean keepsChanges = groups.stream().anyMatch(group -> group.changes() != null);
-        long changes = keepsChanges ? ConfigKeys.bytes(own, "changes.kept-bytes") : 0;
-        return new NodeHeap(agreed, groups.size(), changes, Runtime.getRuntime().maxMemory());
+    static NodeHeap of(Configuration configuration, Settings own, boolean keepsChanges) {
+        return new NodeHeap(
+                configuration.settings(),
+                configuration.groups().size(),
+                keepsChanges ? ConfigKeys.bytes(own, "changes.kept-bytes") : 0,
+                Runtime.getRuntime().maxMemory());
     }
 
     /** Logs the {@link #warning}, and returns what no limit claims of the {@code allowed} part of the heap. */

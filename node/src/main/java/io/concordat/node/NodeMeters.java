@@ -2,7 +2,6 @@ package io.concordat.node;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -76,6 +75,7 @@ final class NodeMeters {
             Condition.DISK_FULL,
             Condition.STATES_DIFFER,
             Condition.MACHINE_BLOCKED,
+            Condition.REMOVED,
             Condition.FAILED);
 
     /** From 100 microseconds to 50 seconds. Micrometer's own choice has about 70 buckets for each timer. */
@@ -85,7 +85,6 @@ final class NodeMeters {
             .mapToObj(Duration::ofNanos)
             .toArray(Duration[]::new);
 
-    private final HostSetup setup;
     private final ReplicaHost host;
     private final MeterRegistry registry;
     private final Tags ofNode;
@@ -94,12 +93,10 @@ final class NodeMeters {
     private final Map<Integer, Map<String, Meter>> figures = new TreeMap<>();
 
     NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry) {
-        this.setup = setup;
         this.host = host;
         this.registry = registry;
         this.ofNode = Tags.of("node", Integer.toString(setup.self()));
-        setup.groups().forEach(this::registerGroup);
-        int any = setup.groups().get(0).id();
+        int any = host.groups().firstKey();
         OF_THE_NODE.forEach(metric -> fixed.add(register(metric, any, ofNode)));
         for (String reason : host.metrics(any).getWireMap().keySet()) {
             Metric refused = counter(
@@ -120,9 +117,8 @@ final class NodeMeters {
         return new Metric(name, true, help, value);
     }
 
-    private void registerGroup(HostedGroup group) {
-        int id = group.id();
-        Tags tags = ofNode.and("group", group.name());
+    private void registerGroup(int id, String group) {
+        Tags tags = ofNode.and("group", group);
         METRICS.forEach(metric -> fixed.add(register(metric, id, tags)));
         for (String code : CONDITIONS) {
             Metric holds = gauge(
@@ -172,27 +168,36 @@ final class NodeMeters {
         return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Adds the new figures of the state machines, and removes those that they no longer report. */
+    /** Adds new groups and the new figures of the state machines, and removes those that they no longer report. */
     void refresh() {
-        for (HostedGroup group : setup.groups()) {
-            Set<String> names = host.metrics(group.id()).getMachineMap().keySet();
-            Map<String, Meter> known = figures.computeIfAbsent(group.id(), id -> new TreeMap<>());
-            known.forEach((name, meter) -> {
-                if (!names.contains(name)) {
-                    registry.remove(meter);
-                }
-            });
-            known.keySet().retainAll(names);
-            names.forEach(name -> known.computeIfAbsent(name, same -> figure(group, name)));
-        }
+        host.groups().forEach((id, group) -> {
+            Map<String, Meter> known = figures.get(id);
+            if (known == null) {
+                known = new TreeMap<>();
+                figures.put(id, known);
+                registerGroup(id, group);
+            }
+            refreshFigures(id, group, known);
+        });
     }
 
-    private Meter figure(HostedGroup group, String name) {
+    private void refreshFigures(int id, String group, Map<String, Meter> known) {
+        Set<String> names = host.metrics(id).getMachineMap().keySet();
+        known.forEach((name, meter) -> {
+            if (!names.contains(name)) {
+                registry.remove(meter);
+            }
+        });
+        known.keySet().retainAll(names);
+        names.forEach(name -> known.computeIfAbsent(name, same -> figure(id, group, name)));
+    }
+
+    private Meter figure(int id, String group, String name) {
         Metric figure = gauge(
                 "machine",
                 "metrics of the state machine; counts restart when it is opened",
                 s -> s.getMachineOrDefault(name, 0));
-        return register(figure, group.id(), ofNode.and("group", group.name(), "figure", name));
+        return register(figure, id, ofNode.and("group", group, "figure", name));
     }
 
     /** A registry keeps the first meter of a name, so a restarted node could not register its own otherwise. */

@@ -1,17 +1,15 @@
 package io.concordat.node;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.concordat.api.Group;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
-import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
-import io.concordat.crypto.Signer.Ed25519Signer;
-import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.HostSetup.HostedGroup;
-import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -22,52 +20,49 @@ import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
-import io.concordat.files.HeapBudget;
 import io.concordat.files.NodeFile;
-import io.concordat.net.Ed25519Key;
 import io.concordat.net.NettyTransport;
-import io.concordat.net.Security;
-import io.concordat.net.Security.PinnedTrust;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.remote.Protocols;
 import io.concordat.runtime.ThreadRuntime;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.RocksDisk;
-import io.concordat.storage.Volume;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
+import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A node assembled from its directory: RocksDB, Netty, protocol, services. Several may run in one process. */
 public final class RunningNode extends HostedNode {
-    private final Path home;
-    private final Settings own;
-    private final ClusterFile cluster;
-    private final NodeShutdown shutdown;
-    private volatile @Nullable HttpPort http;
-    private volatile @Nullable ServiceFronts fronts;
-    private ClusterConnection.@Nullable Groups clients;
-    private boolean closed;
+    private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
-    private RunningNode(Path home, Settings own, ClusterFile cluster, HostSetup setup, ThreadRuntime runtime)
-            throws StartRefused {
-        super(setup);
-        this.shutdown = new NodeShutdown(runtime);
-        this.home = home;
-        this.own = own;
-        this.cluster = cluster;
+    private final NetworkEpochs epochs;
+    private final NodeDirectory directory;
+    private final NodeShutdown shutdown;
+    /** Held while ports are opened and closed. */
+    private final Object ports = new Object();
+
+    private volatile ClusterMember listening;
+    private @Nullable HttpPort http;
+    private ClusterConnection.@Nullable Groups clients;
+    private long clientsEpoch;
+    private volatile boolean closed;
+
+    private RunningNode(NetworkEpochs epochs, ClusterMember listening) throws StartRefused {
+        super(epochs, true);
+        this.epochs = epochs;
+        this.directory = epochs.directory;
+        this.listening = listening;
+        this.shutdown = new NodeShutdown(epochs.parts.runtime());
     }
 
     /**
@@ -96,63 +91,119 @@ public final class RunningNode extends HostedNode {
             Consumer<String> failed,
             UnaryOperator<HostSetup> customizer)
             throws StartRefused {
-        ClusterFile cluster = ClusterFile.read(home.resolve(ClusterFile.NAME));
-        NodeEntry entry = cluster.node(own.node());
-        Protocols.checkSettings(cluster.protocol(), cluster.settings());
-        HeapBudget.check(cluster.settings(), cluster.groups().size(), own.heapBytes());
-        ServiceFronts fronts = new ServiceFronts(home, own.settings());
-        List<HostedGroup> groups = StateMachines.groups(cluster, machines, own.settings(), fronts);
-        long spareHeap = NodeHeap.of(cluster.settings(), own.settings(), groups).check(own.heapBytes());
-        Ed25519Key key = key(home, entry);
-        if (cluster.nodes().size() == 1) {
-            requireData(home.resolve(NodeFile.DATA));
+        NodeDirectory directory = NodeDirectory.read(home, own);
+        MachineCatalog catalog;
+        NodeKeys keys;
+        try {
+            catalog = new MachineCatalog(machines, true);
+            keys = directory.check(catalog);
+        } catch (IOException | MachineFailure e) {
+            throw refused(e);
         }
-        ThreadRuntime runtime = new ThreadRuntime("node-" + entry.node());
+        ThreadRuntime runtime = new ThreadRuntime("node-" + own.node());
         RunningNode node;
         @Nullable RocksDisk disk = null;
         @Nullable NettyTransport transport = null;
+        @Nullable NetworkEpochs epochs = null;
         try {
-            DataDirectory directory = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), own.node());
-            OriginFile origin = new OriginFile(home, cluster);
-            disk = disk(directory, cluster, own, origin);
-            origin.reconcile(directory, disk);
-            transport = new NettyTransport(wiring(cluster, own, key, groups, directory.migrated()), ConfigKeys::same);
+            DataDirectory data = directory.lock();
+            disk = directory.openDisk(data);
+            Configuration first = NodeEpochs.first(directory.epochs().first(), catalog, disk);
+            transport = directory.transport(first, catalog, keys, data.migrated());
             transport.bind();
-            HostSetup setup = new HostSetup(
-                    entry.node(),
-                    cluster.id(),
-                    cluster.genesis(),
-                    cluster.signatures(),
-                    cluster.settings(),
-                    cluster.limits(),
-                    Protocols.named(cluster.protocol()),
-                    groups,
+            NodeParts parts = new NodeParts(
+                    own.node(),
+                    own.settings(),
+                    catalog,
+                    keys,
                     disk,
                     transport,
                     runtime,
-                    new Ed25519Signer(key.seed()),
-                    new Ed25519Verifier(),
-                    new ProcessFacts(cluster.tls(), own.sync(), transport.counters()::values, spareHeap, failed));
-            node = new RunningNode(home, own.settings(), cluster, customizer.apply(setup), runtime);
+                    transport.counters()::values,
+                    failed);
+            epochs = new NetworkEpochs(parts, first, directory, data, customizer);
+            epochs.begin();
+            node = new RunningNode(epochs, epochs.self());
         } catch (IOException | StartRefused | RuntimeException e) {
-            release(transport, disk, runtime);
+            release(epochs, transport, disk, runtime);
             if (e.getCause() instanceof BindException port) {
                 throw new StartRefused(ErrorCode.NOT_READY, String.valueOf(port.getMessage()), port);
+            } else if (e instanceof ConfigRefused invalid) {
+                throw invalid;
             }
             throw refused(e);
         } catch (Error e) {
-            release(transport, disk, runtime);
+            release(epochs, transport, disk, runtime);
             throw e;
         }
         try {
-            node.http = HttpPort.open(node, own.settings());
-            node.fronts = fronts;
-            fronts.follow(node, node::cluster);
+            node.openFronts();
             return node;
         } catch (StartRefused | RuntimeException | Error e) {
             node.close();
             throw e;
         }
+    }
+
+    private void openFronts() throws StartRefused {
+        epochs.transport.onEpochs(host::learn);
+        synchronized (ports) {
+            http = HttpPort.open(this, directory.own().settings());
+            epochs.fronts.follow(this, this::cluster);
+        }
+        epochs.onChange(this::followEpoch);
+    }
+
+    @Override
+    void followEpoch() {
+        synchronized (ports) {
+            if (closed) {
+                return;
+            }
+            try {
+                followAddress();
+                epochs.fronts.follow(this, this::cluster);
+            } catch (StartRefused | RuntimeException e) {
+                LOG.error(
+                        "Node {} cannot open a port of its new configuration: {}. It continues without it. Correct"
+                                + " the cause and restart the node.",
+                        id(),
+                        e.getMessage());
+            }
+        }
+        followWithClients();
+        super.followEpoch();
+    }
+
+    /** An idle client would learn nothing, and all members that it knows may be gone before its next request. */
+    private synchronized void followWithClients() {
+        if (clients != null && !closed) {
+            EpochHistory known = epochs.known();
+            clients.learn(known);
+            clientsEpoch = known.epoch();
+        }
+    }
+
+    private void followAddress() throws StartRefused {
+        ClusterMember now = epochs.self();
+        if (listening.at(now.host(), now.peerPort(), now.clientPort()).equals(listening)) {
+            return;
+        }
+        try {
+            epochs.transport.moveTo(directory.listenOn(now, now.peerPort()), directory.listenOn(now, now.clientPort()));
+        } catch (UncheckedIOException e) {
+            LOG.warn(
+                    "Node {} was moved to {}, and cannot listen there: {}. Stop it, and start it on that host.",
+                    id(),
+                    now.host(),
+                    FileErrors.describe(e));
+            return;
+        }
+        listening = now;
+        epochs.fronts.stopAll();
+        NodeShutdown.closeEach(http);
+        http = null;
+        http = HttpPort.open(this, directory.own().settings());
     }
 
     /**
@@ -172,7 +223,8 @@ public final class RunningNode extends HostedNode {
             RocksDisk disk = RocksDisk.open(directory, true);
             try {
                 Membership genesis = cluster.genesis();
-                for (GroupEntry group : cluster.groups()) {
+                Configuration newest = EpochFiles.history(home, cluster).configuration();
+                for (GroupEntry group : (newest == null ? cluster : cluster.at(newest)).groups()) {
                     GroupContext context = new GroupContext(cluster.id(), group.id(), genesis.epoch());
                     if (RecordLog.acceptMoved(disk, context, own.node())) {
                         accepted.add(group.name());
@@ -187,12 +239,16 @@ public final class RunningNode extends HostedNode {
         return accepted;
     }
 
+    /** The cluster in the epoch in which this node runs, without learners. */
     public ClusterFile cluster() {
-        return cluster;
+        Configuration present = configuration();
+        ClusterFile file = directory.epochs().file();
+        return present.epoch() == 0 ? file : file.at(present);
     }
 
+    /** This node, with the address on which it listens. */
     public NodeEntry entry() {
-        return cluster.node(id());
+        return ClusterFile.entry(listening.withKey(epochs.self().key()));
     }
 
     boolean failed() {
@@ -207,11 +263,15 @@ public final class RunningNode extends HostedNode {
             throw new IllegalStateException("the node is closed");
         }
         if (clients == null) {
+            Settings own = directory.own().settings();
             clients = new ClusterConnection.Groups(
-                    cluster,
-                    ClientFile.read(home.resolve(ClientFile.NAME)),
+                    directory.epochs().file(),
+                    ClientFile.read(directory.home().resolve(ClientFile.NAME)),
                     ConfigKeys.duration(own, "client.session"),
                     ConfigKeys.duration(own, "client.timeout"));
+        }
+        if (clientsEpoch < epochs.known().epoch()) {
+            followWithClients();
         }
         return clients.group(name);
     }
@@ -224,7 +284,13 @@ public final class RunningNode extends HostedNode {
             closed = true;
             connected = clients;
         }
-        shutdown.close(fronts, connected, http, host, setup.runtime());
+        shutdown.close(this::closeFronts, connected, epochs, host, setup.runtime());
+    }
+
+    private void closeFronts() {
+        synchronized (ports) {
+            NodeShutdown.closeEach(epochs.fronts, http);
+        }
     }
 
     /** Closes all connections without notice, as a crash does, then releases the files: for demonstrations. */
@@ -233,106 +299,12 @@ public final class RunningNode extends HostedNode {
         close();
     }
 
-    /** Without its data, the only member would wait for ever for others to recover from. */
-    private static void requireData(Path data) throws StartRefused {
-        try {
-            if (Files.notExists(data) || Volume.holdsNoFile(data)) {
-                throw new StartRefused(
-                        ErrorCode.STORAGE_FAILED,
-                        data + " is empty or missing, and there is no other node to recover from. Mount its volume or"
-                                + " restore a backup. If the node has never run, copy the file data/IDENTITY that"
-                                + " init wrote into it");
-            }
-        } catch (IOException e) {
-            throw refused(e);
-        }
-    }
-
-    private static Ed25519Key key(Path home, NodeEntry entry) {
-        Path file = home.resolve(NodeFile.KEY_FILE);
-        try {
-            Ed25519Key key = Ed25519Key.read(file);
-            if (!key.publicKey().equals(entry.publicKey())) {
-                throw new ConfigRefused(
-                        ErrorCode.WRONG_IDENTITY,
-                        file + " is not the key that cluster.toml enrols for node " + entry.node(),
-                        entry.publicKey().toHex());
-            }
-            return key;
-        } catch (IOException e) {
-            throw new ConfigRefused(
-                    ErrorCode.WRONG_IDENTITY, "no key: " + FileErrors.describe(e), "a PEM file of mode 0600 or 0440");
-        }
-    }
-
-    private static RocksDisk disk(DataDirectory directory, ClusterFile cluster, NodeFile own, OriginFile origin)
-            throws IOException {
-        return RocksDisk.open(directory, own.sync(), own.reserveBytes(), disk -> {
-            origin.reconcile(directory, disk);
-            Membership genesis = cluster.genesis();
-            for (GroupEntry group : cluster.groups()) {
-                RecordLog.format(
-                        disk, new GroupContext(cluster.id(), group.id(), genesis.epoch()), genesis, own.node());
-            }
-        });
-    }
-
-    private static NettyTransport.Config wiring(
-            ClusterFile cluster, NodeFile own, Ed25519Key key, List<HostedGroup> groups, boolean migrated) {
-        NodeEntry entry = cluster.node(own.node());
-        TreeMap<Integer, InetSocketAddress> peers = new TreeMap<>();
-        TreeMap<Integer, Bytes> members = new TreeMap<>();
-        for (NodeEntry other : cluster.nodes()) {
-            peers.put(other.node(), InetSocketAddress.createUnresolved(other.host(), other.peerPort()));
-            members.put(other.node(), other.publicKey());
-        }
-        PinnedTrust trust = new PinnedTrust(members, new TreeSet<>(cluster.clients()), new TreeSet<>(cluster.admins()));
-        Security security = cluster.tls() ? Security.tls(key, trust) : Security.insecure(key.publicKey());
-        SortedMap<String, String> agreed = cluster.agreed();
-        agreed.put(NettyTransport.ENGINE, ExecutionRules.REVISION + (migrated ? OriginFile.REVISION_SUFFIX : ""));
-        agreed.put(NettyTransport.MACHINES, StateMachines.versions(groups));
-        String listen = own.settings().text("listen", entry.host());
-        return new NettyTransport.Config(
-                entry.node(),
-                cluster.id(),
-                agreed,
-                InetSocketAddress.createUnresolved(listen, entry.peerPort()),
-                InetSocketAddress.createUnresolved(listen, entry.clientPort()),
-                peers,
-                security,
-                cluster.limits(),
-                own.ioThreads());
-    }
-
-    private static void release(@Nullable NettyTransport transport, @Nullable RocksDisk disk, ThreadRuntime runtime) {
+    private static void release(
+            @Nullable NodeEpochs epochs,
+            @Nullable NettyTransport transport,
+            @Nullable RocksDisk disk,
+            ThreadRuntime runtime) {
         // Without a seal: the data may be damaged.
-        NodeShutdown.closeEach(transport, runtime, disk == null ? null : disk::abandon);
-    }
-
-    /** What the status reports of the process around a node. */
-    record ProcessFacts(
-            boolean tls,
-            boolean sync,
-            Supplier<SortedMap<String, Long>> refusals,
-            long spareHeapBytes,
-            Consumer<String> onFailure)
-            implements HostSetup.NodeFacts {
-
-        @Override
-        public double cpuSeconds() {
-            return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                    ? system.getProcessCpuTime() / 1e9
-                    : 0;
-        }
-
-        @Override
-        public SortedMap<String, Long> wire() {
-            return refusals.get();
-        }
-
-        @Override
-        public void failed(String reason) {
-            onFailure.accept(reason);
-        }
+        NodeShutdown.closeEach(epochs, transport, runtime, disk == null ? null : disk::abandon);
     }
 }

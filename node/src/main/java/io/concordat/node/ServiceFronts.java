@@ -68,6 +68,11 @@ final class ServiceFronts implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        stopAll();
+    }
+
+    /** The next {@link #follow} starts them again. */
+    synchronized void stopAll() {
         running.values().forEach(NodeShutdown::closeEach);
         running.clear();
     }

@@ -1,13 +1,14 @@
 package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.disk.Disk;
+import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.files.ClusterFile.GroupEntry;
+import io.concordat.files.NodeFile;
 import io.concordat.net.SecretFile;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
-import io.concordat.storage.RocksDisk;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,10 @@ import java.util.Objects;
 final class SingleMemberFile {
     static final int MEMBER = 1;
     private static final String NAME = "member.key";
-    private static final String FORMAT = "concordat-member 1";
+    private static final String FORMAT = "concordat-member 2";
+
+    /** Without an administrator's key; see {@link ReleasedSingleMember}. */
+    private static final String RELEASED = "concordat-member 1";
 
     private SingleMemberFile() {}
 
@@ -36,28 +40,44 @@ final class SingleMemberFile {
         if (!Files.isDirectory(home)) {
             Files.createDirectories(home);
         }
+        if (Files.exists(home.resolve(NodeFile.NAME))) {
+            throw new StartRefused(
+                    ErrorCode.WRONG_CONFIGURATION,
+                    home + " holds " + NodeFile.NAME + ", so it belongs to a node with ports; nothing was touched."
+                            + " Start it with openPorts(), or without raft(…)");
+        }
         if (!Files.exists(file)) {
             mustBeEmpty(home);
-            write(file, LocalCluster.create(1, groups), false);
+            write(file, LocalCluster.create(1, LocalCluster.numbered(groups)), false);
         }
         List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
         LocalCluster cluster = parse(file, lines);
-        if (!cluster.groups().equals(groups)) {
+        List<String> made = cluster.groups().stream().map(GroupEntry::name).toList();
+        if (!made.equals(groups)) {
             throw new StartRefused(
                     ErrorCode.WRONG_CONFIGURATION,
-                    home + " was made for the groups " + cluster.groups() + ", mounted are " + groups);
+                    home + " was made for the groups " + made + ", mounted are " + groups);
         }
         if (lines.get(1).equals("new")) {
             Volume.clear(home.resolve("data"));
             DataDirectory.create(home.resolve("data"), cluster.id(), MEMBER);
             write(file, cluster, true);
+            return parse(file, Files.readAllLines(file, StandardCharsets.UTF_8));
         }
         return cluster;
     }
 
-    static Disk openDisk(Path home, LocalCluster cluster) throws IOException {
-        DataDirectory directory = DataDirectory.open(home.resolve("data"), cluster.id(), MEMBER);
-        return RocksDisk.open(directory, true, 0, disk -> cluster.format(disk, MEMBER));
+    /** From now on the directory is one of this release. */
+    static void converted(Path home, LocalCluster cluster) throws IOException {
+        write(home.resolve(NAME), cluster, true);
+    }
+
+    /** For a directory whose keys have moved to the files of a node. */
+    static void delete(Path home) throws IOException {
+        if (Files.exists(home.resolve(NAME))) {
+            Files.delete(home.resolve(NAME));
+            DurableFiles.sync(home);
+        }
     }
 
     private static void mustBeEmpty(Path home) throws IOException, StartRefused {
@@ -76,8 +96,10 @@ final class SingleMemberFile {
 
     private static LocalCluster parse(Path file, List<String> lines) throws StartRefused {
         try {
-            if (lines.size() < 6
-                    || !lines.get(0).equals(FORMAT)
+            boolean released = !lines.isEmpty() && lines.get(0).equals(RELEASED);
+            int firstGroup = released ? 5 : 6;
+            if (lines.size() <= firstGroup
+                    || !(released || lines.get(0).equals(FORMAT))
                     || !(lines.get(1).equals("new") || lines.get(1).equals("made"))) {
                 throw new IllegalArgumentException("its head is not " + FORMAT);
             }
@@ -85,7 +107,9 @@ final class SingleMemberFile {
                     hex(lines.get(2), 16),
                     List.of(hex(lines.get(3), 32)),
                     hex(lines.get(4), 32),
-                    lines.subList(5, lines.size()));
+                    released ? Ed25519Signer.newSeed() : hex(lines.get(5), 32),
+                    LocalCluster.numbered(lines.subList(firstGroup, lines.size())),
+                    released ? 1 : 0);
         } catch (IllegalArgumentException e) {
             throw new StartRefused(ErrorCode.STORAGE_FAILED, file + " is damaged: " + e.getMessage(), e);
         }
@@ -104,8 +128,9 @@ final class SingleMemberFile {
                 made ? "made" : "new",
                 cluster.id().toHex(),
                 cluster.memberSeeds().get(0).toHex(),
-                cluster.clientSeed().toHex()));
-        lines.addAll(cluster.groups());
+                cluster.clientSeed().toHex(),
+                cluster.adminSeed().toHex()));
+        cluster.groups().forEach(group -> lines.add(group.name()));
         Path temporary = file.resolveSibling(NAME + ".tmp");
         Files.deleteIfExists(temporary);
         SecretFile.create(temporary, String.join("\n", lines) + "\n");

@@ -7,25 +7,38 @@ import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedGroup;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.MachineVersions;
+import io.concordat.client.ClientException;
+import io.concordat.client.ClusterChanges;
+import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
-import io.concordat.engine.disk.InMemoryDisk;
-import io.concordat.error.StartRefused;
+import io.concordat.files.ClusterFile.GroupEntry;
+import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.net.Ed25519Key;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.remote.Protocols;
 import io.concordat.runtime.ThreadRuntime;
-import io.concordat.transport.InProcessNetwork;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A whole cluster inside a unit test: real replicas, in memory, without ports and files.
@@ -40,30 +53,35 @@ import java.util.function.Supplier;
  * <p>The cluster compares what its members write. If they differ, {@link #close} fails and names the first key. A call
  * that fails in the state machine names the exception.
  *
+ * <p>It can change while it runs: {@link #deploy} and {@link #upgrade} test a new version of a machine. A change
+ * returns when all running members have made it. A refusal is a {@link ClientException} with the reason.
+ *
  * <p>Thread-safe. For crashes, lost messages and many seeds use the simulator, {@code concordat-simulation}.
  */
 public final class TestCluster implements AutoCloseable {
     private static final Duration ELECTION = Duration.ofSeconds(20);
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-    private final LocalCluster cluster;
-    private final LocalMember.Options options;
-    private final InProcessNetwork network;
-    private final SortedMap<Integer, InMemoryDisk> disks = new TreeMap<>();
+    private static final Duration CHANGE = Duration.ofSeconds(60);
+
+    private final LocalSetup setup;
+    private final SortedMap<Integer, TestMember> members = new TreeMap<>();
+    /** What an added member hosts. */
+    private final SortedMap<String, Supplier<StateMachine>> program;
+
     private final SortedMap<Integer, Node> running = new TreeMap<>();
-    private final SortedMap<String, GroupDiagnosis> diagnoses = new TreeMap<>();
+    private final SortedMap<String, GroupDiagnosis> diagnoses = new ConcurrentSkipListMap<>();
     private final ThreadRuntime runtime = new ThreadRuntime("concordat-test-client");
     private final NodeShutdown shutdown = new NodeShutdown(runtime);
     private final ExecutorService callbacks = Executors.newCachedThreadPool(ClusterConnection::callbackThread);
-    private final LocalClients clients = new LocalClients(runtime, callbacks);
+    private final LocalClients clients;
     private final AtomicBoolean comparesAtClose = new AtomicBoolean();
     private boolean closed;
 
-    private TestCluster(LocalCluster cluster, LocalMember.Options options) {
-        this.cluster = cluster;
-        this.options = options;
-        this.network = options.network();
-        cluster.groups().forEach(group -> diagnoses.put(group, new GroupDiagnosis()));
+    private TestCluster(LocalSetup setup, SortedMap<String, Supplier<StateMachine>> program) {
+        this.setup = setup;
+        this.program = new TreeMap<>(program);
+        this.clients = new LocalClients(setup, setup.first().history(), runtime, callbacks);
     }
 
     /** Crash faults: 2f+1 {@code members} tolerate f faulty ones. */
@@ -82,6 +100,7 @@ public final class TestCluster implements AutoCloseable {
         private final int members;
         private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
         private final SortedMap<String, String> settings = new TreeMap<>();
+        private List<String> services = List.of();
         private boolean statesMayDiffer;
 
         private Builder(String protocol, int members) {
@@ -92,15 +111,23 @@ public final class TestCluster implements AutoCloseable {
             this.members = members;
         }
 
-        /** Mounts a state machine as the group {@code name}; every member gets machines of its own. */
+        /**
+         * Mounts a state machine as the group {@code name}; every member gets machines of its own. Further versions
+         * come with {@link TestCluster#deploy}.
+         */
         public Builder host(String name, Supplier<StateMachine> machine) {
             machines.put(name, machine);
+            if (name.equals("main")) {
+                services = List.of();
+            }
             return this;
         }
 
         /** Mounts services as the group {@code main}: {@code services("counter", "lock", "limiter")}. */
         public Builder services(String... names) {
-            return host("main", () -> StateMachines.services(List.of(names), Settings.of(settings)));
+            machines.remove("main");
+            services = List.copyOf(new TreeSet<>(List.of(names)));
+            return this;
         }
 
         /** A setting by its name in {@code concordat config docs}. */
@@ -122,19 +149,19 @@ public final class TestCluster implements AutoCloseable {
 
         /** Starts all members. Returns at once: calls wait for the first leader. */
         public TestCluster start() {
-            if (machines.isEmpty()) {
+            if (machines.isEmpty() && services.isEmpty()) {
                 throw new IllegalStateException("nothing to replicate: mount a state machine with host(name, machine)");
             }
-            Settings known = Settings.of(settings);
-            TestCluster started = new TestCluster(
-                    LocalCluster.create(members, List.copyOf(machines.keySet())),
-                    new LocalMember.Options(
-                            Protocols.named(protocol), machines, known, ConfigKeys.limits(known), reason -> {
-                                throw new IllegalStateException("a member has stopped: " + reason);
-                            }));
+            List<GroupEntry> groups = new ArrayList<>();
+            if (!services.isEmpty()) {
+                groups.add(new GroupEntry(0, "main", services));
+            }
+            machines.keySet().forEach(name -> groups.add(new GroupEntry(groups.size(), name, List.of())));
+            LocalCluster cluster = LocalCluster.create(members, groups);
+            TestCluster started = new TestCluster(LocalSetup.of(cluster, protocol, Settings.of(settings)), machines);
             try {
-                started.cluster.members().forEach(started::start);
-                started.clients.connect(started.cluster, started.network, started.options);
+                cluster.members().forEach(member -> started.startNew(member, cluster.key(member)));
+                started.clients.connect();
             } catch (RuntimeException | Error e) {
                 started.close();
                 throw e;
@@ -168,7 +195,11 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private GroupDiagnosis diagnosis(String group) {
-        return Objects.requireNonNull(diagnoses.get(clients.group(group).name()));
+        return diagnosed(clients.group(group).name());
+    }
+
+    private GroupDiagnosis diagnosed(String group) {
+        return diagnoses.computeIfAbsent(group, name -> new GroupDiagnosis());
     }
 
     /**
@@ -177,10 +208,11 @@ public final class TestCluster implements AutoCloseable {
      * @throws AssertionError with the first differing key and its values
      */
     public void assertEqualStates() {
-        List<Node> members = members();
-        boolean majority = members.size() > cluster.members().size() / 2;
+        List<Node> all = runningNodes();
+        boolean majority = all.size() > clients.history().roster().members().size() / 2;
         long deadline = System.nanoTime() + CATCH_UP.toNanos();
         diagnoses.forEach((group, diagnosis) -> {
+            List<Node> members = hosting(all, group);
             long executed = members.stream()
                     .mapToLong(node -> node.status(group).appliedIndex())
                     .reduce(diagnosis.newestCommandIndex(), Math::max);
@@ -196,7 +228,7 @@ public final class TestCluster implements AutoCloseable {
             }
         });
         // Replies and structures outside the keyed state show only in the members' own comparison.
-        members.stream()
+        all.stream()
                 .flatMap(node -> node.conditions().stream())
                 .filter(condition -> condition.code().equals(Condition.STATES_DIFFER))
                 .findFirst()
@@ -211,16 +243,24 @@ public final class TestCluster implements AutoCloseable {
                 && !status.role().equals("closed");
     }
 
-    private synchronized List<Node> members() {
+    /** A member that was stopped while a group was added learns of it later. */
+    private static List<Node> hosting(List<Node> nodes, String group) {
+        return nodes.stream()
+                .filter(node -> ((HostedNode) node).host.groups().containsValue(group))
+                .toList();
+    }
+
+    private synchronized List<Node> runningNodes() {
         return List.copyOf(running.values());
     }
 
     /** The member that leads; waits for an election of up to 20 seconds. */
     public int leader(String group) throws InterruptedException {
+        clients.group(group); // names the groups if there is no such group
         long deadline = System.nanoTime() + ELECTION.toNanos();
         while (System.nanoTime() - deadline < 0) {
             synchronized (this) {
-                for (Node node : running.values()) {
+                for (Node node : hosting(runningNodes(), group)) {
                     int leader = node.status(group).leader();
                     if (running.containsKey(leader)) {
                         return leader;
@@ -243,35 +283,157 @@ public final class TestCluster implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the cluster is closed");
         }
-        if (!cluster.members().contains(member)) {
-            throw new IllegalArgumentException("no member " + member + "; there are " + cluster.members());
-        }
+        TestMember stored = member(member);
         if (running.containsKey(member)) {
             throw new IllegalArgumentException("member " + member + " runs already");
         }
-        try {
-            InMemoryDisk disk = disks.get(member);
-            if (disk == null) {
-                disk = new InMemoryDisk();
-                cluster.format(disk, member);
-            } else {
-                disk = disk.reopen();
-            }
-            disks.put(member, disk);
-            running.put(member, LocalMember.start(cluster, member, network, disk, watched(member)));
-        } catch (StartRefused | io.concordat.engine.disk.StorageException e) {
-            throw new IllegalStateException("member " + member + " does not start: " + e.getMessage(), e);
+        running.put(member, stored.start(setup));
+    }
+
+    private TestMember member(int member) {
+        TestMember found = members.get(member);
+        if (found == null) {
+            throw new IllegalArgumentException("no member " + member + "; there are " + members.keySet());
+        }
+        return found;
+    }
+
+    private synchronized void startNew(int member, Ed25519Key key) {
+        TestMember added = new TestMember(member, key, clients.history(), this::diagnosed);
+        added.program.putAll(program);
+        members.put(member, added);
+        start(member);
+    }
+
+    /** The numbers of all members, also of stopped ones. */
+    public synchronized List<Integer> members() {
+        return List.copyOf(members.keySet());
+    }
+
+    /** The members, groups, versions and settings of the newest epoch. In epoch 0 it asks the members. */
+    public Configuration configuration() {
+        Configuration newest = clients.history().configuration();
+        return newest == null ? await(clients.changes().configuration(CHANGE)) : newest;
+    }
+
+    /**
+     * Restarts one member, or starts it, with these versions of the machine of {@code group}, oldest first. A new
+     * release of your program does the same. The group need not exist yet. Nothing is activated before {@link #upgrade}
+     * or {@link #addGroup}.
+     *
+     * @throws IllegalStateException if the member lacks a version that it needs; it stays stopped
+     */
+    public synchronized void deploy(int member, String group, List<Supplier<StateMachine>> versions) {
+        member(member).program.put(group, new MachineVersions(versions));
+        if (running.containsKey(member)) {
+            stop(member);
+        }
+        start(member);
+    }
+
+    /** Deploys to one member after the other, each time until it is ready again. Added members get the same. */
+    public void deploy(String group, List<Supplier<StateMachine>> versions) {
+        List<Integer> restarted;
+        synchronized (this) {
+            program.put(group, new MachineVersions(versions));
+            members.values().forEach(member -> member.program.put(group, new MachineVersions(versions)));
+            restarted = List.copyOf(running.keySet());
+        }
+        for (int member : restarted) {
+            deploy(member, group, versions);
+            Node node = node(member);
+            await("member " + member + " is ready", node::ready);
         }
     }
 
-    private LocalMember.Options watched(int member) {
-        SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
-        diagnoses.forEach((group, diagnosis) -> machines.put(
-                group,
-                diagnosis.watch(
-                        member, Objects.requireNonNull(options.machines().get(group)))));
-        return new LocalMember.Options(
-                options.protocol(), machines, options.settings(), options.limits(), options.failed());
+    /** Activates the newest versions that all voters have, as {@code concordat upgrade} does. */
+    public Configuration upgrade() {
+        return inForce(clients.changes().upgrade(CHANGE));
+    }
+
+    /** Adds a group whose machine was {@linkplain #deploy deployed} to all members. */
+    public Configuration addGroup(String name) {
+        return inForce(clients.changes().addGroups(List.of(name), CHANGE));
+    }
+
+    /** Adds a member with an empty disk, and makes it a voter when it has caught up. Returns its number. */
+    public int addMember() {
+        Ed25519Key key = Ed25519Key.generate(new SecureRandom());
+        ClusterMember learner =
+                await(clients.changes().addLearner(key.publicKey(), new MemberAddress("", 0, 0), "", CHANGE));
+        startNew(learner.node(), key);
+        inForce(clients.changes().promote(learner.node(), CHANGE));
+        return learner.node();
+    }
+
+    /** Removes a member, running or stopped, and discards what it has stored. */
+    public void removeMember(int member) {
+        Configuration without = await(clients.changes().remove(member, CHANGE));
+        synchronized (this) {
+            if (running.containsKey(member)) {
+                stop(member);
+            }
+            members.remove(member);
+        }
+        awaitEntered(without);
+    }
+
+    /**
+     * Changes an agreed setting, as {@code concordat config set} does. {@code protocol} switches between {@code raft}
+     * and {@code pbft}, and {@code services} adds to those of the group {@code main}.
+     */
+    public Configuration set(String key, String value) {
+        try {
+            ConfigKeys.check(new TreeMap<>(Map.of(key, value)), ConfigKey.Scope.CLUSTER, "a change of the cluster");
+        } catch (ConfigRefused e) {
+            throw e.asIllegalArgument();
+        }
+        ClusterChanges changes = clients.changes();
+        List<String> names = List.of(value.strip().split("\\s*,\\s*"));
+        return switch (key) {
+            case "protocol" -> inForce(changes.setProtocol(value, CHANGE));
+            case "services" -> inForce(changes.addServices("main", names, CHANGE));
+            case "groups" -> inForce(changes.addGroups(names, CHANGE));
+            default ->
+                change(next -> next.withSettings(
+                        ConfigKeys.explicit(next.withSetting(key, value).settings())));
+        };
+    }
+
+    /** Any other change. {@code edit} gets the present configuration, and may be called several times. */
+    public Configuration change(UnaryOperator<Configuration> edit) {
+        return inForce(clients.changes().change(edit, CHANGE));
+    }
+
+    private Configuration inForce(CompletableFuture<Configuration> change) {
+        Configuration next = await(change);
+        awaitEntered(next);
+        return next;
+    }
+
+    private void awaitEntered(Configuration next) {
+        await("all running members are in epoch " + next.epoch(), () -> runningNodes().stream()
+                .filter(node -> next.roster().member(node.id()).isPresent())
+                .allMatch(node -> ((HostedNode) node).host.failed()
+                        || node.configuration().epoch() >= next.epoch()));
+    }
+
+    private static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private static void await(String what, BooleanSupplier holds) {
+        long deadline = System.nanoTime() + CHANGE.toNanos();
+        while (!holds.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException("gave up waiting until " + what);
+            }
+            LockSupport.parkNanos(2_000_000);
+        }
     }
 
     /** Stops all members. Throws as {@link #assertEqualStates} does, unless the builder has allowed differences. */

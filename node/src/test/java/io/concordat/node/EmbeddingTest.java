@@ -286,7 +286,10 @@ class EmbeddingTest {
         assertThatThrownBy(() -> Concordat.inMemory().start()).hasMessageContaining("host(name, machine)");
         assertThatThrownBy(() -> Concordat.node(home).raft("127.0.0.1:7400")).hasMessageContaining("name=host:port");
         assertThatThrownBy(() -> Concordat.node(home).raft("a=h:1,b=h:2")).hasMessageContaining("concordat init");
-        assertThatThrownBy(() -> Concordat.inMemory().host("main", new Tally()).host("main", new Tally()))
+        assertThatThrownBy(() -> Concordat.inMemory()
+                        .host("main", new Tally())
+                        .host("main", new Tally())
+                        .start())
                 .hasMessageContaining("twice");
     }
 

@@ -83,10 +83,11 @@ class MemberTest {
                 .isInstanceOf(StartRefused.class)
                 .hasMessageContaining("group 'ledger'")
                 .hasMessageContaining("host(\"ledger\", …)");
-        assertThatThrownBy(() -> member(1).host("legder", new Tally()).start())
+        assertThatThrownBy(() -> Concordat.node(home.resolve("c/node-1"))
+                        .host("legder", new Tally())
+                        .start())
                 .isInstanceOf(StartRefused.class)
-                .hasMessageContaining("no group 'legder'")
-                .hasMessageContaining("concordat init DIR --group");
+                .hasMessageContainingAll("group 'ledger'", "[legder]");
         assertThatThrownBy(() -> member(1).host("main", new Tally()).start())
                 .isInstanceOf(StartRefused.class)
                 .hasMessageContaining("[counter, lock, limiter]");

@@ -42,6 +42,11 @@ public final class HeapBudget {
                         + (smaller.isEmpty() ? "the defaults of these limits" : smaller));
     }
 
+    /** The smallest heap that {@link #check} accepts. */
+    public static long needed(Settings agreed, int groups) {
+        return heapFor(sum(filled(agreed, groups)) + MIB - 1);
+    }
+
     /** The part of {@code heap} that the limits leave free; negative if they need more. */
     public static long spare(Settings agreed, int groups, long heap) {
         return room(heap) - sum(filled(agreed, groups));

@@ -11,19 +11,24 @@ import io.concordat.services.counter.state.Counters;
 import io.concordat.services.limiter.state.Limiters;
 import io.concordat.services.lock.LockMessages.LockLimits;
 import io.concordat.services.lock.state.Locks;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The services on the class path, which a group can mount by name. Immutable, thread-safe. */
+/** The services on the class path, which a group can mount by name. Thread-safe. */
 public final class ServiceCatalog {
     private final TreeMap<String, ServiceProvider> providers = new TreeMap<>();
+    private final Map<String, Map<String, ServiceProvider>> byVersion = new TreeMap<>();
 
     /** Throws {@link IllegalArgumentException} when two providers have the same name, or one has none. */
     public ServiceCatalog(Iterable<ServiceProvider> found) {
@@ -67,14 +72,71 @@ public final class ServiceCatalog {
     public Services mount(List<String> names, Limits limits, Settings settings) {
         TreeMap<String, StateMachine> machines = new TreeMap<>();
         for (String name : names) {
-            ServiceProvider provider = providers.get(name);
-            if (provider == null) {
-                throw new IllegalArgumentException(
-                        "no service \"" + name + "\" on the class path; there are " + providers.keySet());
-            }
+            ServiceProvider provider = provider(name);
             machines.put(name, ask(provider, "create", () -> provider.create(limits, settings)));
         }
         return new Services(machines);
+    }
+
+    /** As {@link #mount(List, Limits, Settings)}, with one of {@link #versions(String)} for each name. */
+    public Services mount(List<String> names, List<String> versions, Limits limits, Settings settings) {
+        TreeMap<String, StateMachine> machines = new TreeMap<>();
+        for (int i = 0; i < names.size(); i++) {
+            ServiceProvider provider = offered(names.get(i)).get(versions.get(i));
+            if (provider == null) {
+                throw new IllegalArgumentException("no version " + versions.get(i) + " of service " + names.get(i));
+            }
+            machines.put(names.get(i), ask(provider, "create", () -> provider.create(limits, settings)));
+        }
+        return new Services(machines);
+    }
+
+    /** The versions of a service, oldest first. Throws as {@link #mount(List, Limits, Settings)}. */
+    public List<String> versions(String name) {
+        return List.copyOf(offered(name).keySet());
+    }
+
+    /** The versions of all services whose providers work. */
+    public SortedMap<String, List<String>> versions() {
+        SortedMap<String, List<String>> all = new TreeMap<>();
+        for (String name : providers.keySet()) {
+            try {
+                all.put(name, versions(name));
+            } catch (IllegalArgumentException | LinkageError e) {
+                all.remove(name); // mounting it names the cause
+            }
+        }
+        return all;
+    }
+
+    /** Without settings, because the version of a machine may name those that change its results. */
+    private synchronized Map<String, ServiceProvider> offered(String name) {
+        Map<String, ServiceProvider> known = byVersion.get(name);
+        if (known != null) {
+            return known;
+        }
+        ServiceProvider newest = provider(name);
+        List<ServiceProvider> all = new ArrayList<>(ask(newest, "olderVersions", newest::olderVersions));
+        all.add(newest);
+        Map<String, ServiceProvider> found = new LinkedHashMap<>();
+        for (ServiceProvider provider : all) {
+            StateMachine machine = ask(provider, "create", () -> provider.create(Limits.DEFAULTS, Settings.NONE));
+            String version = ask(provider, "version", machine::version);
+            if (found.put(version, provider) != null) {
+                throw new IllegalArgumentException(location(newest) + " offers version " + version + " twice");
+            }
+        }
+        byVersion.put(name, found);
+        return found;
+    }
+
+    private ServiceProvider provider(String name) {
+        ServiceProvider provider = providers.get(name);
+        if (provider == null) {
+            throw new IllegalArgumentException(
+                    "no service \"" + name + "\" on the class path; there are " + providers.keySet());
+        }
+        return provider;
     }
 
     /** As {@link ServiceProvider#front}; empty for an unknown name. */

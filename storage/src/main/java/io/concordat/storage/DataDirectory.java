@@ -28,7 +28,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path path;
     private final DirectoryLock lock;
-    private Identity identity;
+    private volatile Identity identity;
 
     private DataDirectory(Path path, DirectoryLock lock, Identity identity) {
         this.path = path;
@@ -75,7 +75,7 @@ public final class DataDirectory implements AutoCloseable {
             DurableFiles.createDirectories(path.resolve("slots"));
             DurableFiles.sync(path);
             DataDirectory directory = new DataDirectory(path, lock, identity);
-            if (identity.format() != Identity.FORMAT) {
+            if (identity.format() == 1 || identity.format() == Identity.MIGRATED) {
                 // IDENTITY first: the release of format 1 would take a converted watermark for a lost one.
                 directory.markMigrated();
                 FormatOneSlots.migrate(path.resolve("slots"));
@@ -157,16 +157,29 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Whether its logs began in data format 1. */
     public boolean migrated() {
-        return identity.format() == Identity.MIGRATED;
+        return identity.format() == Identity.MIGRATED || identity.format() == Identity.MIGRATED_CHANGING;
     }
 
     /** From now on, releases that cannot continue such logs refuse the directory. Synced when it returns. */
     public void markMigrated() throws IOException {
         if (!migrated()) {
-            identity = new Identity(identity.cluster(), identity.node(), identity.fresh(), Identity.MIGRATED);
-            identity.write(path.resolve("IDENTITY"));
+            raise(identity.format() == Identity.CHANGING ? Identity.MIGRATED_CHANGING : Identity.MIGRATED);
             LOG.info("{} continues a log of data format 1. Earlier releases cannot open it any more", path);
         }
+    }
+
+    /** From now on, releases that know no epochs refuse the directory. Synced when it returns. */
+    public void markChanging() throws IOException {
+        if (identity.format() < Identity.CHANGING) {
+            raise(migrated() ? Identity.MIGRATED_CHANGING : Identity.CHANGING);
+            LOG.info("{} may hold changes of the cluster from now on. Earlier releases cannot open it any more", path);
+        }
+    }
+
+    private void raise(int format) throws IOException {
+        Identity raised = new Identity(identity.cluster(), identity.node(), identity.fresh(), format);
+        raised.write(path.resolve("IDENTITY"));
+        identity = raised;
     }
 
     public Path path() {
@@ -191,6 +204,12 @@ public final class DataDirectory implements AutoCloseable {
         /** As format 2, but logs and snapshots may hold entries of format 1. */
         private static final int MIGRATED = 3;
 
+        /** As format 2, but logs may hold changes of the cluster and later epochs. */
+        private static final int CHANGING = 4;
+
+        /** Formats 3 and 4 together. */
+        private static final int MIGRATED_CHANGING = 5;
+
         private static final Pattern TEXT = Pattern.compile(
                 "concordat-data (\\d{1,9})\ncluster ([0-9a-f]{32})\nnode (\\d{1,10})\nfresh (true|false)\n");
         private static final Pattern HEAD = Pattern.compile("concordat-data (\\d{1,9})\n");
@@ -213,10 +232,10 @@ public final class DataDirectory implements AutoCloseable {
             }
             Matcher head = HEAD.matcher(text);
             int format = head.lookingAt() ? Integer.parseInt(head.group(1)) : FORMAT;
-            if (format < 1 || format > MIGRATED) {
+            if (format < 1 || format > MIGRATED_CHANGING) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,
-                        file + " has data format " + head.group(1) + ", this build reads 1 to " + MIGRATED
+                        file + " has data format " + head.group(1) + ", this build reads 1 to " + MIGRATED_CHANGING
                                 + ": continue with the build that wrote it, or make a new cluster");
             }
             Matcher all = TEXT.matcher(text);

@@ -86,6 +86,11 @@ public final class WriteComparison {
         return opened.add(member);
     }
 
+    /** For a member that may begin with the state of another one. */
+    public synchronized void skipFirstOpen(int member) {
+        opened.add(member);
+    }
+
     synchronized void stop() {
         stopped = true;
         first.clear();

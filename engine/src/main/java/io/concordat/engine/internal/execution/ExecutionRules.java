@@ -35,6 +35,11 @@ public record ExecutionRules(SortedMap<String, String> values) {
         return new ExecutionRules(values);
     }
 
+    /** The version of the state machine. */
+    public String machine() {
+        return value(MACHINE);
+    }
+
     /** How many ended sessions the state keeps; 0 if an earlier build has not recorded it. */
     public int sessions() {
         return Integer.parseInt(values.getOrDefault("limits.sessions", "0"));

@@ -1,0 +1,24 @@
+package io.concordat.engine.internal.log;
+
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
+import io.concordat.protocol.LogWrite.RecordKind;
+import org.jspecify.annotations.Nullable;
+
+/** The version of the state machine that has executed a group's log in epoch 0. */
+public final class ExecutedVersion {
+    private ExecutedVersion() {}
+
+    /** With blanks for line breaks; null if the log has no such record. */
+    public static @Nullable String of(Disk disk, int group) throws StorageException {
+        StoredRecord record = LogContents.get(disk.store(), group, RecordKind.EXECUTION_RULES, 0);
+        if (record == null || record.payload().length() < Long.BYTES) {
+            return null;
+        }
+        return ExecutionRules.decode(
+                        record.payload().slice(Long.BYTES, record.payload().length() - Long.BYTES))
+                .machine();
+    }
+}

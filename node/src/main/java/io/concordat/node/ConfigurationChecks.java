@@ -1,0 +1,86 @@
+package io.concordat.node;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.config.Limits;
+import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.HostAddress;
+import io.concordat.remote.Protocols;
+
+/** Whether this build can run a configuration. Refusals are {@link ConfigRefused}. */
+final class ConfigurationChecks {
+    /** What a change has beside its configuration for each member: an address, a signature and an incarnation. */
+    private static final int CHANGE_BYTES_PER_MEMBER = 192;
+
+    private static final int CHANGE_BYTES = 1_024;
+
+    private ConfigurationChecks() {}
+
+    static void ofStart(Configuration configuration) {
+        if (configuration.revision() != Integer.parseInt(ExecutionRules.REVISION)) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_VERSION,
+                    "engine revision " + configuration.revision() + " is needed, and this build has "
+                            + ExecutionRules.REVISION,
+                    "a release of Concordat that has it");
+        }
+        ConfigKeys.check(configuration.settings().values(), ConfigKey.Scope.CLUSTER, "the agreed settings");
+        for (String key : ConfigKeys.OUTSIDE_SETTINGS) {
+            if (configuration.settings().values().containsKey(key)) {
+                throw ConfigRefused.usage(key + " has no effect among the settings", "a change of the " + key);
+            }
+        }
+        String protocol = configuration.roster().protocol();
+        Protocols.checkSettings(protocol, configuration.settings());
+        Limits limits = ConfigKeys.limits(configuration.settings());
+        try {
+            Protocols.named(protocol).check(configuration.membership(), configuration.settings(), limits);
+        } catch (IllegalArgumentException e) {
+            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    /** What a change must not bring about, although a node could start with it. */
+    static void ofChange(Configuration next) {
+        long bytes = CHANGE_BYTES + next.encode().length();
+        for (ClusterMember member : next.roster().members()) {
+            bytes += CHANGE_BYTES_PER_MEMBER
+                    + member.host().length()
+                    + member.name().length();
+        }
+        int limit = ConfigKeys.limits(next.settings()).bundleBytes();
+        if (bytes > limit) {
+            throw ConfigRefused.usage(
+                    "the next change would need up to " + bytes + " bytes, and limits.bundle-bytes would be " + limit,
+                    "a higher limit, or fewer client keys");
+        }
+        for (GroupDefinition group : next.groups()) {
+            if (group.since() == next.epoch() && !group.name().matches("[A-Za-z0-9._-]{1,64}")) {
+                throw ConfigRefused.usage(
+                        "'" + group.name() + "' cannot be the name of a group", "letters, digits, . _ -");
+            }
+            if (group.since() == next.epoch()
+                    && group.services().stream().distinct().count()
+                            < group.services().size()) {
+                throw ConfigRefused.usage("the group '" + group.name() + "' names a service twice", "each once");
+            }
+        }
+    }
+
+    /** For members that are reached over a network. */
+    static void ofAddresses(Configuration next) {
+        for (ClusterMember member : next.roster().members()) {
+            if (HostAddress.parse(member.host(), 0).port() != 0 || member.peerPort() == 0 || member.clientPort() == 0) {
+                throw ConfigRefused.usage(
+                        "node " + member.node() + " would have the host '" + member.host() + "' and the ports "
+                                + member.peerPort() + " and " + member.clientPort(),
+                        "a host alone, and ports from 1 to 65535");
+            }
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.concordat.node;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ClusterFile.NodeEntry;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.FileErrors;
+import io.concordat.files.NodeFile;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the directory of a node says about epochs, beside its logs. The node keeps the file {@code epochs} in its data
+ * directory, and a copy beside {@code cluster.toml} where it can write there. Thread-safe.
+ */
+final class EpochFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(EpochFiles.class);
+
+    private final Path home;
+    private final ClusterFile file;
+    private final FirstEpochFile origin;
+    private final EpochHistory known;
+    private boolean raised;
+
+    private EpochFiles(Path home, ClusterFile file, FirstEpochFile origin, EpochHistory known) {
+        this.home = home;
+        this.file = file;
+        this.origin = origin;
+        this.known = known;
+    }
+
+    /** Writes nothing. Throws {@link ConfigRefused}, also for a {@code cluster.toml} that matches no epoch. */
+    static EpochFiles read(Path home, ClusterFile file) {
+        FirstEpochFile stored = FirstEpochFile.read(home.resolve(NodeFile.DATA), file.id());
+        EpochHistory known = history(home, stored == null ? file : stored.first());
+        Configuration newest = known.configuration();
+        if (newest == null) {
+            return new EpochFiles(home, file, FirstEpochFile.of(file), file.history());
+        }
+        return new EpochFiles(
+                home, file, stored == null ? FirstEpochFile.of(file) : stored.accept(file, newest), known);
+    }
+
+    /** The later of the two copies. One that is damaged does no harm while the other is there. */
+    static EpochHistory history(Path home, ClusterFile first) {
+        EpochHistory newest = first.history();
+        ConfigRefused damaged = null;
+        for (Path directory : List.of(home, home.resolve(NodeFile.DATA))) {
+            try {
+                if (Files.exists(directory.resolve(EpochsFile.NAME))) {
+                    EpochHistory found = EpochsFile.read(directory, first);
+                    newest = found.configuration() != null && found.epoch() > newest.epoch() ? found : newest;
+                }
+            } catch (ConfigRefused e) {
+                damaged = e;
+            }
+        }
+        if (damaged != null) {
+            if (newest.epoch() == 0) {
+                throw damaged;
+            }
+            LOG.warn("{}. The node uses its other copy.", damaged.getMessage());
+        }
+        return newest;
+    }
+
+    /** {@code cluster.toml} as it is now. */
+    ClusterFile file() {
+        return file;
+    }
+
+    /** Epoch 0. */
+    ClusterFile first() {
+        return origin.first();
+    }
+
+    /** The history at the start of the node. */
+    EpochHistory known() {
+        return known;
+    }
+
+    /**
+     * {@code member} at the address that this node uses for it. An address in {@code cluster.toml} that the cluster has
+     * never agreed on is a local one, such as that of a tunnel or of a cluster that has moved as a whole. It overrides
+     * the agreed one, unless the member was moved and the file was not edited since.
+     */
+    ClusterMember located(ClusterMember member, EpochHistory history) {
+        NodeEntry local = entry(file, member.node()).orElse(null);
+        if (local == null) {
+            return member;
+        }
+        List<ClusterMember> agreed = LongStream.rangeClosed(1, history.epoch())
+                .boxed()
+                .flatMap(epoch -> history.roster(epoch).member(member.node()).stream())
+                .map(each -> member.at(each.host(), each.peerPort(), each.clientPort()))
+                .distinct()
+                .toList();
+        ClusterMember inFile = member.at(local.host(), local.peerPort(), local.clientPort());
+        return !agreed.contains(inFile) && (agreed.size() <= 1 || edited(member.node())) ? inFile : member;
+    }
+
+    /** Whether the address of {@code node} in {@code cluster.toml} was edited after the first change. */
+    boolean edited(int node) {
+        return !entry(first(), node).equals(entry(file, node));
+    }
+
+    private static Optional<NodeEntry> entry(ClusterFile in, int node) {
+        return in.nodes().stream().filter(entry -> entry.node() == node).findFirst();
+    }
+
+    /** From now on, earlier releases refuse the directory. Synced when it returns. */
+    synchronized void raiseFormat(DataDirectory directory) throws IOException {
+        if (!raised) {
+            directory.markChanging();
+            origin.write(directory.path());
+            raised = true;
+        }
+    }
+
+    synchronized void store(DataDirectory directory, EpochHistory history) throws IOException {
+        raiseFormat(directory);
+        EpochsFile.write(directory.path(), history);
+        DurableFiles.sync(directory.path());
+        try {
+            EpochsFile.write(home, history);
+            DurableFiles.sync(home);
+        } catch (IOException e) {
+            LOG.debug("{} is only in the data directory: {}", EpochsFile.NAME, FileErrors.describe(e));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.concordat.node;
+
+import io.concordat.api.StateMachine;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.transport.InProcessNetwork;
+import java.io.IOException;
+import java.util.function.Supplier;
+
+/** The epochs of a {@link LocalMember}. */
+final class LocalEpochs extends NodeEpochs {
+    private final LocalSite site;
+    private final InProcessNetwork network;
+
+    LocalEpochs(NodeParts parts, Configuration first, LocalSite site, InProcessNetwork network) {
+        super(parts, first, site.known(), false);
+        this.site = site;
+        this.network = network;
+    }
+
+    @Override
+    Supplier<StateMachine> watched(GroupDefinition group, Supplier<StateMachine> machines) {
+        return site.watched(group, machines);
+    }
+
+    @Override
+    boolean keepsChanges(GroupDefinition group) {
+        return true;
+    }
+
+    /** Several members in one JVM are a test, which does not fill the limits. */
+    @Override
+    long spareHeap(NodeHeap heap) {
+        return site.alone() ? heap.check(Long.MAX_VALUE) : 0;
+    }
+
+    @Override
+    public void raiseFormat() throws IOException {
+        site.raiseFormat();
+    }
+
+    @Override
+    void store(EpochHistory history) throws IOException {
+        site.store(history);
+    }
+
+    @Override
+    public void learned(EpochHistory history) {
+        super.learned(history);
+        network.follow(newest());
+    }
+}

@@ -1,0 +1,26 @@
+package io.concordat.node;
+
+import io.concordat.config.Settings;
+import io.concordat.engine.disk.Disk;
+import io.concordat.runtime.ThreadRuntime;
+import io.concordat.transport.Transport;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * What a node has in all epochs.
+ *
+ * @param own its settings that other nodes need not share
+ * @param refusals what its transport has refused or dropped
+ */
+record NodeParts(
+        int self,
+        Settings own,
+        MachineCatalog machines,
+        NodeKeys keys,
+        Disk disk,
+        Transport transport,
+        ThreadRuntime runtime,
+        Supplier<SortedMap<String, Long>> refusals,
+        Consumer<String> failed) {}
