@@ -3,7 +3,6 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKey;
@@ -37,12 +36,7 @@ final class ConfigurationChecks {
         }
         String protocol = configuration.roster().protocol();
         Protocols.checkSettings(protocol, configuration.settings());
-        Limits limits = ConfigKeys.limits(configuration.settings());
-        try {
-            Protocols.named(protocol).check(configuration.membership(), configuration.settings(), limits);
-        } catch (IllegalArgumentException e) {
-            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
-        }
+        ConfigKeys.limits(configuration.settings());
     }
 
     /** What a change must not bring about, although a node could start with it. */

@@ -11,7 +11,6 @@ import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
-import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
 import io.concordat.storage.DataDirectory;
@@ -53,13 +52,13 @@ final class ReleasedSingleMember {
     /** {@code closed} has run on {@code home}, so its configuration has the rules under which the logs are executed. */
     static void convert(Path home, LocalMember closed) throws IOException {
         LocalCluster cluster = closed.local.cluster();
+        if (cluster.genesisEpoch() > 0) {
+            throw new IOException(home + " was made by an earlier release, and cannot change");
+        }
         Configuration configuration = closed.newest();
         DataDirectory data = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), SingleMemberFile.MEMBER);
         try (RocksDisk disk = RocksDisk.open(data, true, 0, fresh -> {})) {
             data.markChanging();
-            for (GroupDefinition group : configuration.groups()) {
-                EpochRecords.declareEntered(disk, group.id(), configuration);
-            }
             EpochsFile.write(data.path(), closed.history());
             DurableFiles.sync(data.path());
             // Last: until now a start ignores all of this, and converts again.

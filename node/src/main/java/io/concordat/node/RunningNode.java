@@ -146,7 +146,6 @@ public final class RunningNode extends HostedNode {
     }
 
     private void openFronts() throws StartRefused {
-        epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
             http = HttpPort.open(this, directory.own().settings());
             epochs.fronts.follow(this, this::cluster);
