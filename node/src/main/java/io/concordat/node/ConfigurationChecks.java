@@ -41,7 +41,7 @@ final class ConfigurationChecks {
 
     /** What a change must not bring about, although a node could start with it. */
     static void ofChange(Configuration next) {
-        long bytes = CHANGE_BYTES + next.encode().length();
+        long bytes = (long) CHANGE_BYTES + next.encode().length();
         for (ClusterMember member : next.roster().members()) {
             bytes += CHANGE_BYTES_PER_MEMBER
                     + member.host().length()
