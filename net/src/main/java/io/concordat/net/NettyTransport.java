@@ -226,38 +226,6 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /**
-     * Moves both ports of a started transport. Established connections stay.
-     *
-     * @throws UncheckedIOException as {@link #bind}; the transport then listens where it did before
-     */
-    public synchronized void moveTo(InetSocketAddress peers, InetSocketAddress clients) {
-        if (closed) {
-            return;
-        }
-        InetSocketAddress oldPeers = peerAddress();
-        InetSocketAddress oldClients = clientAddress();
-        try {
-            rebind(peers, clients);
-        } catch (UncheckedIOException e) {
-            rebind(oldPeers, oldClients);
-            throw e;
-        }
-    }
-
-    /** The old ports close first, because a new address may overlap with one of them. */
-    private void rebind(InetSocketAddress peers, InetSocketAddress clients) {
-        for (Channel port : new Channel[] {peerPort, clientPort}) {
-            if (port != null) {
-                port.close().awaitUninterruptibly();
-            }
-        }
-        peerPort = listen(peers, true);
-        clientPort = listen(clients, false);
-        accept(peerPort);
-        accept(clientPort);
-    }
-
     @Override
     public synchronized void start(PeerReceiver peers, ClientReceiver clients) {
         if (peerRole != null || closed) {

@@ -189,7 +189,7 @@ public final class RunningNode extends HostedNode {
             return;
         }
         try {
-            epochs.transport.moveTo(directory.listenOn(now, now.peerPort()), directory.listenOn(now, now.clientPort()));
+            epochs.transport.listen(directory.listenOn(now, now.peerPort()), directory.listenOn(now, now.clientPort()));
         } catch (UncheckedIOException e) {
             LOG.warn(
                     "Node {} was moved to {}, and cannot listen there: {}. Stop it, and start it on that host.",
