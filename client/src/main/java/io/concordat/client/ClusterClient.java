@@ -597,7 +597,7 @@ public final class ClusterClient implements AutoCloseable {
         members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
         errors.use(setup);
         rejections.clear();
-        finder.restart(setup.nodes(), now());
+        finder.restart(setup.nodes(), history.into(epoch).handover().ready().keySet(), now());
         calls.epochBegan();
         sessions().forEach(ClientSession::epochBegan);
         for (Connection connection : List.copyOf(connections.values())) {
@@ -605,6 +605,10 @@ public final class ClusterClient implements AutoCloseable {
                 connection.drop(ErrorCode.NO_SUCH_NODE.name(), "node " + connection.node() + " is no longer a member");
             } else if (connection.missedEvents) {
                 connection.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
+                if (members == null && setup.nodes().contains(connection.node())) {
+                    // Under Raft only the leader sends events.
+                    finder.leads(connection.node());
+                }
             }
         }
         pump();

@@ -2,6 +2,7 @@ package io.concordat.client;
 
 import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -26,13 +27,20 @@ final class LeaderFinder {
         this.candidate = nodes.get((int) random.nextLong(nodes.size()));
     }
 
-    /** A new epoch has begun. The last leader is tried first, and at once. */
-    void restart(List<Integer> voters, long now) {
+    /**
+     * A new epoch has begun. The last leader is tried first, and at once.
+     *
+     * @param ready the members that took part in the change; the others may be dead
+     */
+    void restart(List<Integer> voters, Set<Integer> ready, long now) {
         nodes = voters;
         failures = 0;
         readyAt = Long.MIN_VALUE;
-        suspectedUntil.keySet().retainAll(voters);
-        if (!voters.contains(candidate)) {
+        suspectedUntil.clear();
+        voters.stream()
+                .filter(node -> !ready.contains(node))
+                .forEach(node -> suspectedUntil.put(node, now + timeouts.suspicion()));
+        if (!voters.contains(candidate) || suspected(candidate, now)) {
             candidate = after(candidate, now);
         }
     }

@@ -2,6 +2,7 @@ package io.concordat.client;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -48,20 +50,31 @@ public final class Proofs {
      * @param check verifies each member's part; too few valid parts fail the future with NO_RECEIPT
      */
     public CompletableFuture<Receipt> receipt(Bytes session, long number, Receipt.Check check, Duration timeout) {
+        return receipt(session, number, part -> check, timeout);
+    }
+
+    /** As above, for a cluster that changes. {@code checks} gives the check for the epoch of a part. */
+    public CompletableFuture<Receipt> receipt(
+            Bytes session, long number, Function<Receipt, Receipt.Check> checks, Duration timeout) {
         long deadline = client.deadline(timeout);
-        ReceiptCollector parts = new ReceiptCollector(check, client.nodes().size());
-        for (int node : client.nodes()) {
+        List<Integer> voters = client.nodes();
+        ReceiptCollector parts = new ReceiptCollector(checks, voters.size());
+        for (int node : voters) {
             ask(node, id -> new Question.ReceiptOf(id, session, number), deadline, parts);
         }
-        // The timer of a retry ends with the client.
+        closeWithClient(parts.whole());
+        return parts.whole();
+    }
+
+    /** The timer of a retry ends with the client. */
+    private void closeWithClient(CompletableFuture<Receipt> receipt) {
         client.services.add(
                 () -> {
-                    client.deliver(() -> parts.whole()
-                            .completeExceptionally(new ClientException(ErrorCode.NO_RECEIPT, "the client was closed")));
+                    client.deliver(() -> receipt.completeExceptionally(
+                            new ClientException(ErrorCode.NO_RECEIPT, "the client was closed")));
                     return CompletableFuture.completedFuture(null);
                 },
-                parts.whole());
-        return parts.whole();
+                receipt);
     }
 
     /**
@@ -69,17 +82,88 @@ public final class Proofs {
      * {@link OutcomeException} if the command has no reply, and with NO_RECEIPT if it was executed but is not proved.
      */
     public CompletableFuture<Receipt> submit(Bytes command, Receipt.Check check, Duration timeout) {
+        return submit(command, part -> check, timeout);
+    }
+
+    /** As above, for a cluster that changes. {@code checks} gives the check for the epoch of a part. */
+    public CompletableFuture<Receipt> submit(Bytes command, Function<Receipt, Receipt.Check> checks, Duration timeout) {
         long deadline = client.deadline(timeout);
+        long epoch = client.epoch();
         ClientSession session = client.startSession(SESSION, ClientSession.Listener.NONE, ClientSession.Use.RECEIPT);
         CompletableFuture<Outcome> sent = session.submit(command, timeout);
         CompletableFuture<Receipt> receipt = sent.thenCompose(outcome -> {
             if (!(outcome instanceof Outcome.Reply)) {
                 throw new OutcomeException(outcome);
             }
-            return receipt(session.id(), 1, check, Duration.ofNanos(deadline - client.now()));
+            Attempts attempts = new Attempts(session.id(), command, checks, deadline, epoch);
+            closeWithClient(attempts.receipt);
+            client.loop.execute(attempts::watch);
+            return attempts.receipt;
         });
         Futures.whenDone(receipt, session::abandon);
         return Futures.cancelling(sent, receipt);
+    }
+
+    /**
+     * The voters of a new epoch can prove only batches of that epoch. So after a handover the command is sent again,
+     * which returns its stored reply in a new batch.
+     */
+    private final class Attempts {
+        final CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+        private final Bytes session;
+        private final Bytes command;
+        private final Function<Receipt, Receipt.Check> checks;
+        private final long deadline;
+        private final long executedIn;
+        private long askedIn = -1;
+
+        Attempts(Bytes session, Bytes command, Function<Receipt, Receipt.Check> checks, long deadline, long epoch) {
+            this.session = session;
+            this.command = command;
+            this.checks = checks;
+            this.deadline = deadline;
+            this.executedIn = epoch;
+        }
+
+        void watch() {
+            if (receipt.isDone()) {
+                return;
+            }
+            long epoch = client.epoch();
+            boolean proves = client.setup.replies().everyMember();
+            if (epoch > executedIn && proves) {
+                repeat();
+            }
+            if (askedIn < 0 || (epoch > askedIn && proves)) {
+                askedIn = epoch;
+                collect();
+            }
+            Futures.whenDone(
+                    receipt, client.loop.schedule(client.setup.timeouts().alone(), this::watch)::cancel);
+        }
+
+        private void repeat() {
+            Connection voters = client.leader();
+            if (voters != null) {
+                Bundle bundle = Bundle.commands(client.identity(session), 1, List.of(command), 0, 0, client::sign);
+                voters.send(Messages.bundle(client.setup.group(), bundle, client.timeoutMillis(deadline)));
+            }
+        }
+
+        private void collect() {
+            CompletableFuture<Receipt> parts = receipt(session, 1, checks, Duration.ofNanos(deadline - client.now()));
+            long epoch = askedIn;
+            Futures.whenDone(receipt, () -> parts.cancel(false));
+            CompletableFuture<?> unused = parts.whenComplete((whole, failure) -> {
+                boolean superseded =
+                        client.epoch() > epoch && client.setup.replies().everyMember();
+                if (failure == null) {
+                    receipt.complete(whole);
+                } else if (!superseded || client.now() >= deadline) {
+                    receipt.completeExceptionally(failure);
+                }
+            });
+        }
     }
 
     private void ask(int node, LongFunction<Question> naming, long deadline, ReceiptCollector parts) {
@@ -150,19 +234,17 @@ public final class Proofs {
      * are combined. Thread-safe.
      */
     static final class ReceiptCollector {
-        private final Receipt.Check check;
-        private final Receipt.Check ofOne;
+        private final Function<Receipt, Receipt.Check> checks;
         private final CompletableFuture<Receipt> whole = new CompletableFuture<>();
         private final Map<Statement, List<Receipt>> alike = new LinkedHashMap<>();
         private final TreeMap<Integer, String> failures = new TreeMap<>();
         private int open;
 
         /** The content that must be equal. Certificates may differ, because each is a proof by itself. */
-        private record Statement(Bytes bundle, long index, Receipt.Outcome outcome) {}
+        private record Statement(long epoch, Bytes bundle, long index, Receipt.Outcome outcome) {}
 
-        ReceiptCollector(Receipt.Check check, int nodes) {
-            this.check = check;
-            this.ofOne = new Receipt.Check(check.proofContext(), check.rules(), 1);
+        ReceiptCollector(Function<Receipt, Receipt.Check> checks, int nodes) {
+            this.checks = checks;
             this.open = nodes;
         }
 
@@ -178,7 +260,8 @@ public final class Proofs {
             } catch (MalformedException e) {
                 return "its part cannot be read: " + e.getMessage();
             }
-            String error = ofOne.validate(part);
+            Receipt.Check check = checks.apply(part);
+            String error = new Receipt.Check(check.proofContext(), check.rules(), 1).validate(part);
             if (error != null) {
                 return error;
             }
@@ -191,8 +274,12 @@ public final class Proofs {
 
         /** A valid receipt has exactly f+1 replies, and the thread of a later part may be the first to deliver. */
         synchronized @Nullable Receipt joined(Receipt part) {
-            Statement statement =
-                    new Statement(part.bundle().digest().bytes(), part.batch().index(), part.outcome());
+            Receipt.Check check = checks.apply(part);
+            Statement statement = new Statement(
+                    part.context().epoch(),
+                    part.bundle().digest().bytes(),
+                    part.batch().index(),
+                    part.outcome());
             List<Receipt> same = alike.computeIfAbsent(statement, s -> new ArrayList<>());
             int node = part.replies().get(0).node();
             if (same.size() < check.equal()
@@ -216,9 +303,8 @@ public final class Proofs {
                     return;
                 }
             }
-            whole.completeExceptionally(new ClientException(
-                    ErrorCode.NO_RECEIPT,
-                    "fewer than " + check.equal() + " members give the same receipt: " + failures));
+            whole.completeExceptionally(
+                    new ClientException(ErrorCode.NO_RECEIPT, "too few members give the same receipt: " + failures));
         }
     }
 }

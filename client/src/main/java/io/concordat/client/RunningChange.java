@@ -134,6 +134,8 @@ final class RunningChange {
         if (awaitIfDecided()) {
             return;
         }
+        // The search for the leader must not wait for them a second time.
+        survey.failures().keySet().forEach(node -> client.finder.unreachable(node, client.now()));
         Configuration present;
         try {
             present = survey.configuration();

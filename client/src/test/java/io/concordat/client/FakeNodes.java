@@ -109,10 +109,10 @@ final class FakeNodes implements ClientDialer {
     public void dial(int node, Listener listener) {
         dialled.add(node);
         runtime.later(LATENCY, () -> {
-            if (!rejection.isEmpty()) {
-                listener.closed(rejection, "rejected");
-            } else if (down.contains(node)) {
+            if (down.contains(node)) {
                 listener.closed("CONNECTION_LOST", "no such node");
+            } else if (!rejection.isEmpty()) {
+                listener.closed(rejection, "rejected");
             } else {
                 Wire wire = new Wire(node, listener);
                 wires.add(wire);

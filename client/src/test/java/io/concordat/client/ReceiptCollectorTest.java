@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Collects a receipt while some members are Byzantine or have deleted their part. */
 class ReceiptCollectorTest {
     private static final Receipt.Check CHECK = ReceiptFixture.CHECK;
-    private final ReceiptCollector parts = new ReceiptCollector(CHECK, 4);
+    private final ReceiptCollector parts = new ReceiptCollector(part -> CHECK, 4);
 
     private String add(Receipt part) {
         return parts.add(part.encode(), Limits.DEFAULTS);

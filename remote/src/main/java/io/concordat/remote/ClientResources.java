@@ -20,7 +20,9 @@ import io.concordat.files.EpochsFile;
 import io.concordat.net.NettyDialer;
 import io.concordat.net.Security;
 import io.concordat.net.Security.PinnedTrust;
+import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
+import io.concordat.remote.internal.EpochProofs;
 import io.concordat.transport.Transport.ClientDialer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads, the epochs and the TLS identity of clients. Clients of one cluster with one key share them, but no connection and no
- * session. They end with the last of these clients. Thread-safe.
+ * The threads, the epochs and the TLS identity of clients. Clients of one cluster with one key share them, but no
+ * connection and no session. They end with the last of these clients. Thread-safe.
  */
 final class ClientResources {
     private static final Map<String, ClientResources> SHARED = new HashMap<>();
@@ -52,6 +55,7 @@ final class ClientResources {
     private final ClientThreads threads;
     private final KnownEpochs epochs;
     private final @Nullable Path directory;
+    private final Map<String, ProtocolFactory> protocols = new ConcurrentHashMap<>();
     private final Object saving = new Object();
     /** Guarded by {@link #saving}. */
     private EpochHistory saved;
@@ -143,11 +147,24 @@ final class ClientResources {
     /** Asks the nodes before it throws {@link ConfigRefused}, because the group may have been added. */
     int groupNumber(String name) {
         if (present().groups().stream().noneMatch(group -> group.name().equals(name))) {
-            try (ClusterClient client = newClientOfAllGroups()) {
-                Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
-            }
+            refresh();
         }
         return present().group(name).id();
+    }
+
+    /** Asks the members for later epochs, and waits a few seconds at most. */
+    void refresh() {
+        try (ClusterClient client = newClientOfAllGroups()) {
+            Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
+        }
+    }
+
+    EpochProofs proofs() {
+        return new EpochProofs(
+                cluster,
+                epochs.history(),
+                name -> protocols.computeIfAbsent(name, Protocols::named),
+                epochs.verifier());
     }
 
     /** Each call needs one {@link #release}. */

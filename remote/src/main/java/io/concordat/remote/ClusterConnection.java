@@ -62,6 +62,12 @@ public final class ClusterConnection implements AutoCloseable {
         return resources.present();
     }
 
+    /** As {@link #present}, after asking the members. Waits a few seconds at most, and does not fail. */
+    public ClusterFile refresh() {
+        resources.refresh();
+        return present();
+    }
+
     public ClusterClient client() {
         return client;
     }

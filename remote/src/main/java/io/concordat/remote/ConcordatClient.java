@@ -42,7 +42,6 @@ public final class ConcordatClient implements AutoCloseable {
     private static final String SERVICES = "main";
     private static final Duration SESSION = Duration.ofSeconds(60);
 
-    private final ClusterFile cluster;
     private final Duration timeout;
     private final ClusterConnection.Groups groups;
 
@@ -50,7 +49,6 @@ public final class ConcordatClient implements AutoCloseable {
     private volatile @Nullable LimiterClient limits;
 
     private ConcordatClient(KnownCluster cluster, ClientFile identity, Duration timeout) {
-        this.cluster = cluster.first();
         this.timeout = timeout;
         this.groups = new ClusterConnection.Groups(cluster, identity, SESSION, timeout);
     }
@@ -194,7 +192,7 @@ public final class ConcordatClient implements AutoCloseable {
 
     /** Commands of {@code group} with receipts. Throws {@link IllegalStateException} under Raft, which has none. */
     public Receipts receipts(String group) {
-        return new Receipts(cluster, clientGroup(group), timeout);
+        return new Receipts(groups.resources(), clientGroup(group), timeout);
     }
 
     /** Snapshots, leadership and sessions, for a client that has connected with {@code admin.toml}. */

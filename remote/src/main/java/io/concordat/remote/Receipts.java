@@ -2,20 +2,16 @@ package io.concordat.remote;
 
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
-import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.Proofs;
 import io.concordat.client.internal.Futures;
-import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.error.ErrorCode;
-import io.concordat.files.ClusterFile;
-import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.Receipt;
-import io.concordat.remote.internal.ReceiptJson;
+import io.concordat.remote.internal.EpochProofs;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,27 +31,35 @@ import org.jspecify.annotations.Nullable;
 public final class Receipts {
     private final ClientGroup group;
     private final Duration timeout;
-    private final String protocol;
-    private final Receipt.Check check;
+    private final int number;
+    private final ClientResources resources;
 
-    Receipts(ClusterFile cluster, ClientGroup group, Duration timeout) {
-        ProtocolFactory factory = Protocols.named(cluster.protocol());
-        if (!factory.proofs().certifies()) {
-            throw new IllegalStateException(
-                    "members of a " + cluster.protocol() + " group sign nothing that proves an execution;"
-                            + " receipts need a cluster made with --protocol pbft");
-        }
+    Receipts(ClientResources resources, ClientGroup group, Duration timeout) {
+        this.resources = resources;
         this.group = group;
         this.timeout = timeout;
-        this.protocol = cluster.protocol();
-        GroupContext context = new GroupContext(
-                cluster.id(),
-                cluster.group(group.name()).id(),
-                cluster.genesis().epoch());
-        this.check = new Receipt.Check(
-                new ProofContext(context, cluster.genesis(), new Ed25519Verifier(), cluster.limits()),
-                factory.proofs(),
-                factory.replies().matchingReplies(cluster.nodes().size()));
+        this.number = resources.groupNumber(group.name());
+        if (whyNone() != null) {
+            // The cluster may have switched its protocol.
+            resources.refresh();
+        }
+        String none = whyNone();
+        if (none != null) {
+            throw new IllegalStateException(none);
+        }
+    }
+
+    private @Nullable String whyNone() {
+        EpochProofs proofs = resources.proofs();
+        ProtocolFactory protocol = proofs.protocol(proofs.history().epoch());
+        return protocol.proofs().certifies()
+                ? null
+                : "members of a " + protocol.name() + " group sign nothing that proves an execution;"
+                        + " receipts need a cluster made with --protocol pbft, or switched to it";
+    }
+
+    private Receipt.Check check(Receipt receipt) {
+        return resources.proofs().check(number, receipt);
     }
 
     /** The result of a call, and the verified receipt of its command. */
@@ -67,7 +71,10 @@ public final class Receipts {
     }
 
     private CompletableFuture<Receipt> submit(Bytes command, Duration limit) {
-        return Proofs.through(group.client()).submit(command, check, limit);
+        String none = whyNone();
+        return none == null
+                ? Proofs.through(group.client()).submit(command, this::check, limit)
+                : CompletableFuture.failedFuture(new ClientException(ErrorCode.USAGE, none));
     }
 
     /**
@@ -85,18 +92,21 @@ public final class Receipts {
         });
     }
 
-    /** Checks a receipt of this group without a node. Throws {@link ClientException} with VERIFICATION_FAILED. */
+    /**
+     * Checks a receipt of this group without a node, with the epochs that the client knows. Throws {@link
+     * ClientException} with VERIFICATION_FAILED.
+     */
     public void verify(Receipt receipt) {
-        String error = check.validate(receipt);
+        String error = check(receipt).validate(receipt);
         if (error != null) {
             throw new ClientException(ErrorCode.VERIFICATION_FAILED, error);
         }
     }
 
-    /** One line of JSON, as {@code concordat verify} reads it. */
+    /** One line of JSON, as {@code concordat verify} reads it. It holds the certificates up to its epoch. */
     public String toJson(Receipt receipt) {
         try {
-            return ReceiptJson.of(receipt, protocol);
+            return resources.proofs().toJson(receipt);
         } catch (MalformedException e) {
             throw new IllegalArgumentException("the receipt is damaged: " + e.getMessage(), e);
         }

@@ -1,7 +1,9 @@
 package io.concordat.cli.proof;
 
+import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -14,7 +16,7 @@ import io.concordat.protocol.ProofRules;
 import io.concordat.protocol.ProofRules.Evidence;
 import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.EpochProofs;
 import io.concordat.storage.OfflineVerify;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,27 +84,27 @@ public final class EvidenceCommand {
 
     /** The evidence of one group that holds, each piece once, with the nodes that keep it. */
     private static final class Collected {
-        private final ClusterFile cluster;
-        private final String group;
-        private final ProofRules rules;
-        private final ProofContext proofContext;
-        private final Map<Evidence, TreeSet<Integer>> keepers = new LinkedHashMap<>();
+        private final EpochProofs keys;
+        private final ClusterFile.GroupEntry group;
+        private final Map<Piece, TreeSet<Integer>> keepers = new LinkedHashMap<>();
 
-        private Collected(ClusterFile cluster, String group) {
-            this.cluster = cluster;
+        private record Piece(Evidence evidence, GroupContext context) {}
+
+        private Collected(EpochProofs keys, ClusterFile.GroupEntry group) {
+            this.keys = keys;
             this.group = group;
-            this.rules = Protocols.named(cluster.protocol()).proofs();
-            this.proofContext =
-                    ProofFile.proofContext(cluster, cluster.group(group).id());
         }
 
         /** From a stopped node's directory, or from the whole cluster when {@code home} is null. */
         static List<Collected> from(@Nullable Path home, ClientOptions target) throws IOException {
             List<Collected> all = new ArrayList<>();
             if (home != null) {
-                ClusterFile cluster = ClusterFile.read(home.resolve(ClusterFile.NAME));
+                EpochProofs keys = ProofFile.keys(home.resolve(ClusterFile.NAME));
+                Configuration newest = keys.history().configuration();
+                ClusterFile cluster =
+                        newest == null ? keys.first() : keys.first().at(newest);
                 for (String group : target.groups(cluster)) {
-                    Collected found = new Collected(cluster, group);
+                    Collected found = new Collected(keys, cluster.group(group));
                     found.read(home);
                     all.add(found);
                 }
@@ -110,7 +112,11 @@ public final class EvidenceCommand {
             }
             for (ClientOptions one : target.eachGroup()) {
                 try (ClusterConnection connection = one.connect()) {
-                    Collected found = new Collected(connection.cluster(), one.group());
+                    ClusterFile.GroupEntry group = connection.refresh().group(one.group());
+                    Collected found = new Collected(
+                            ProofFile.keys(
+                                    connection.cluster(), connection.client().history()),
+                            group);
                     found.ask(connection, one);
                     all.add(found);
                 }
@@ -122,8 +128,8 @@ public final class EvidenceCommand {
         private void ask(ClusterConnection connection, ClientOptions target) throws IOException {
             Proofs proofs = Proofs.through(connection.client());
             TreeMap<Integer, String> silent = new TreeMap<>();
-            for (ClusterFile.NodeEntry entry : cluster.nodes()) {
-                int node = entry.node();
+            List<Integer> members = connection.client().allMembers();
+            for (int node : members) {
                 try {
                     add(node, ClientOptions.await(proofs.evidence(node, target.timeout()), target.timeout()));
                 } catch (CommandFailed e) {
@@ -135,44 +141,59 @@ public final class EvidenceCommand {
                     }
                 }
             }
-            if (silent.size() == cluster.nodes().size()) {
+            if (silent.size() == members.size()) {
                 throw new CommandFailed(ErrorCode.NO_QUORUM, "no node answers: " + silent, "");
             }
             silent.forEach((node, why) -> Output.say("node " + node + " was not asked: " + why));
         }
 
         private void read(Path home) throws IOException {
-            OfflineVerify.NodeEvidence kept = OfflineVerify.evidence(
-                    home.resolve(NodeFile.DATA), proofContext.context().group());
+            OfflineVerify.NodeEvidence kept = OfflineVerify.evidence(home.resolve(NodeFile.DATA), group.id());
             add(kept.node(), kept.payloads());
         }
 
         /** Checks each piece: a Byzantine node may invent evidence. */
         private void add(int node, List<Bytes> payloads) {
             for (Bytes payload : payloads) {
-                String error;
-                try {
-                    Evidence evidence = rules.evidence(payload);
-                    error = rules.validate(proofContext, evidence);
-                    if (error == null) {
-                        keepers.computeIfAbsent(evidence, e -> new TreeSet<>()).add(node);
-                        continue;
+                // A record does not name its epoch, and its signatures hold in one epoch only.
+                String error = "this protocol keeps no evidence";
+                for (long epoch = keys.history().epoch(); epoch >= 0 && error != null; epoch--) {
+                    if (keys.protocol(epoch).proofs().certifies()) {
+                        error = add(node, payload, epoch);
                     }
-                } catch (MalformedException e) {
-                    error = e.getMessage();
                 }
-                Output.say("node " + node + " stores invalid evidence: " + error);
+                if (error != null) {
+                    Output.say("node " + node + " stores invalid evidence: " + error);
+                }
+            }
+        }
+
+        private @Nullable String add(int node, Bytes payload, long epoch) {
+            ProofRules rules = keys.protocol(epoch).proofs();
+            ProofContext context = keys.context(group.id(), epoch);
+            try {
+                Evidence evidence = rules.evidence(payload);
+                String error = rules.validate(context, evidence);
+                if (error == null) {
+                    keepers.computeIfAbsent(new Piece(evidence, context.context()), piece -> new TreeSet<>())
+                            .add(node);
+                }
+                return error;
+            } catch (MalformedException e) {
+                return String.valueOf(e.getMessage());
             }
         }
 
         List<Map<String, Object>> list() {
             List<Map<String, Object>> rows = new ArrayList<>();
-            keepers.forEach((evidence, nodes) -> {
+            keepers.forEach((piece, nodes) -> {
+                Evidence evidence = piece.evidence();
                 Map<String, Object> row = ProofFile.statement(evidence);
                 row.put("one", evidence.one().digest().toHex());
                 row.put("other", evidence.other().digest().toHex());
                 row.put("keptBy", List.copyOf(nodes));
-                row.put("group", group);
+                row.put("group", group.name());
+                row.put("epoch", piece.context().epoch());
                 rows.add(row);
             });
             return rows;
@@ -180,7 +201,7 @@ public final class EvidenceCommand {
 
         List<String> export() {
             return keepers.keySet().stream()
-                    .map(evidence -> Json.of(ProofFile.write(evidence, proofContext.context(), cluster.protocol())))
+                    .map(piece -> Json.of(ProofFile.write(piece.evidence(), piece.context(), keys)))
                     .toList();
         }
     }

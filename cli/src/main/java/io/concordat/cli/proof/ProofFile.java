@@ -12,15 +12,17 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.CommandFailed;
+import io.concordat.crypto.Verifier.CachingVerifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.EpochsFile;
 import io.concordat.node.Json;
 import io.concordat.protocol.ProofRules.Evidence;
-import io.concordat.protocol.ProofRules.ProofContext;
-import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.Protocols;
+import io.concordat.remote.internal.EpochProofs;
 import io.concordat.remote.internal.ReceiptJson;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -33,7 +35,7 @@ import java.util.TreeSet;
 
 /**
  * A file of proofs, one JSON object a line or one over several: receipts, and evidence of equivocation. They are
- * checked with the keys of a cluster's file alone.
+ * checked with the keys of a cluster's file alone: a proof of a later epoch carries the certificates that lead to it.
  *
  * <p>A proof is read leniently. Then it is written again, and both must be equal: no field may be missing, added, of
  * another type, or different from what is signed.
@@ -41,6 +43,7 @@ import java.util.TreeSet;
 final class ProofFile {
 
     private static final String EVIDENCE = "concordat-evidence/1";
+    private static final String EVIDENCE_WITH_EPOCHS = "concordat-evidence/2";
     private static final long MAX_BYTES = 64 << 20;
     private static final int SIGNATURE_BYTES = 64;
     /** The text may be hostile: bounded in depth, no key twice. */
@@ -53,15 +56,26 @@ final class ProofFile {
             .build();
 
     private final ClusterFile cluster;
-    private final ProtocolFactory protocol;
+    private final EpochProofs known;
 
-    private ProofFile(ClusterFile cluster) {
-        this.cluster = cluster;
-        this.protocol = Protocols.named(cluster.protocol());
+    private ProofFile(EpochProofs known) {
+        this.cluster = known.first();
+        this.known = known;
+    }
+
+    static EpochProofs keys(ClusterFile first, EpochHistory history) {
+        // Many proofs in one file carry the same certificates.
+        return new EpochProofs(first, history, Protocols::named, new CachingVerifier(new Ed25519Verifier()));
+    }
+
+    /** {@code clusterFile}, and the epochs beside it. */
+    static EpochProofs keys(Path clusterFile) {
+        ClusterFile first = ClusterFile.read(clusterFile);
+        return keys(first, EpochsFile.read(clusterFile.toAbsolutePath().resolveSibling(""), first));
     }
 
     /** Checks every proof in {@code file}. Of each: {@code ok}, and what it proves, or the field that is wrong. */
-    static List<Map<String, Object>> check(Path file, ClusterFile cluster) throws IOException {
+    static List<Map<String, Object>> check(Path file, EpochProofs known) throws IOException {
         if (Files.size(file) > MAX_BYTES) {
             throw CommandFailed.usage(file + " is too large for a proof file", "what --receipt or export wrote");
         }
@@ -74,19 +88,18 @@ final class ProofFile {
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
         boolean each = !lines.isEmpty() && lines.stream().allMatch(l -> l.startsWith("{") && l.endsWith("}"));
         return (each ? lines : List.of(text))
-                .stream().map(new ProofFile(cluster)::check).toList();
+                .stream().map(new ProofFile(known)::check).toList();
     }
 
     private Map<String, Object> check(String text) {
         try {
             JsonNode proof = parse(text);
             String format = proof.path("format").asText();
-            if (!proof.path("protocol").asText().equals(cluster.protocol())) {
-                throw new NotProof("protocol", "the cluster's is " + cluster.protocol());
-            }
             return switch (format) {
-                case ReceiptJson.FORMAT -> receipt(proof);
-                case EVIDENCE -> evidence(proof);
+                case ReceiptJson.FORMAT -> receipt(proof, keysFor(proof, false));
+                case ReceiptJson.WITH_EPOCHS -> receipt(proof, keysFor(proof, true));
+                case EVIDENCE -> evidence(proof, keysFor(proof, false));
+                case EVIDENCE_WITH_EPOCHS -> evidence(proof, keysFor(proof, true));
                 default -> throw new NotProof("format", "'" + format + "' is not supported by this build");
             };
         } catch (NotProof e) {
@@ -129,9 +142,9 @@ final class ProofFile {
         return Json.object("ok", false, "field", why.field(), "message", String.valueOf(why.getMessage()));
     }
 
-    private Map<String, Object> receipt(JsonNode in) throws NotProof {
-        Receipt receipt = readReceipt(in);
-        String error = receiptCheck(cluster, proofContext(receipt.context())).validate(receipt);
+    private static Map<String, Object> receipt(JsonNode in, EpochProofs keys) throws NotProof {
+        Receipt receipt = readReceipt(in, keys);
+        String error = keys.check(receipt.context().group(), receipt).validate(receipt);
         if (error != null) {
             // An error begins with the field that is wrong.
             int colon = error.indexOf(": ");
@@ -142,6 +155,7 @@ final class ProofFile {
         Map<String, Object> out = Json.object("ok", true, "proves", "receipt");
         out.put("session", receipt.bundle().session().toHex());
         out.put("number", receipt.number());
+        out.put("epoch", receipt.context().epoch());
         out.put("index", receipt.batch().index());
         out.put("refused", receipt.outcome().refused());
         out.put("result", receipt.outcome().bytes().toHex());
@@ -151,14 +165,7 @@ final class ProofFile {
         return out;
     }
 
-    /** The client checks a receipt in the same way when it asks for it. */
-    static Receipt.Check receiptCheck(ClusterFile cluster, ProofContext proofContext) {
-        ProtocolFactory protocol = Protocols.named(cluster.protocol());
-        int replies = protocol.replies().matchingReplies(cluster.nodes().size());
-        return new Receipt.Check(proofContext, protocol.proofs(), replies);
-    }
-
-    private Map<String, Object> evidence(JsonNode in) throws NotProof {
+    private static Map<String, Object> evidence(JsonNode in, EpochProofs keys) throws NotProof {
         GroupContext context = readContext(in);
         Evidence evidence = new Evidence(
                 in.path("signer").asInt(),
@@ -167,8 +174,10 @@ final class ProofFile {
                 in.path("index").asLong(),
                 readSigned(in, "one"),
                 readSigned(in, "other"));
-        mustEqual(parse(Json.of(write(evidence, context, cluster.protocol()))), "", in);
-        String error = protocol.proofs().validate(proofContext(context), evidence);
+        mustEqual(parse(Json.of(write(evidence, context, keys))), "", in);
+        String error = keys.protocol(context.epoch())
+                .proofs()
+                .validate(keys.context(context.group(), context.epoch()), evidence);
         if (error != null) {
             throw new NotProof("evidence", error);
         }
@@ -177,26 +186,32 @@ final class ProofFile {
         return out;
     }
 
-    private ProofContext proofContext(GroupContext found) throws NotProof {
-        if (cluster.groups().stream().noneMatch(g -> g.id() == found.group())) {
-            throw new NotProof("group", "the cluster has no group " + Integer.toUnsignedString(found.group()));
-        }
-        ProofContext known = proofContext(cluster, found.group());
+    /** The keys that reach exactly to the epoch of {@code proof}. */
+    private EpochProofs keysFor(JsonNode proof, boolean withEpochs) throws NotProof {
+        GroupContext found = readContext(proof);
         if (!found.cluster().equals(cluster.id())) {
             throw new NotProof(
                     "cluster", "the keys are those of " + cluster.id().toHex());
         }
-        if (found.epoch() != known.context().epoch()) {
-            throw new NotProof(
-                    "epoch", "the keys are those of epoch " + known.context().epoch());
+        EpochProofs keys;
+        try {
+            keys = known.provedBy(withEpochs ? bytes(proof, "epochs") : known.certificates(0));
+        } catch (MalformedException e) {
+            throw new NotProof("epochs", String.valueOf(e.getMessage()));
         }
-        return known;
-    }
-
-    static ProofContext proofContext(ClusterFile cluster, int group) {
-        GroupContext context =
-                new GroupContext(cluster.id(), group, cluster.genesis().epoch());
-        return new ProofContext(context, cluster.genesis(), new Ed25519Verifier(), cluster.limits());
+        long epoch = keys.history().epoch();
+        if (found.epoch() != epoch) {
+            throw new NotProof("epoch", "the keys are those of epoch " + epoch);
+        }
+        String protocol = keys.history().roster().protocol();
+        if (!proof.path("protocol").asText().equals(protocol)) {
+            throw new NotProof("protocol", "the cluster's is " + protocol);
+        }
+        // Groups may have been added later. Then the signatures of the voters show that the group exists.
+        if (epoch == 0 && cluster.groups().stream().noneMatch(g -> g.id() == found.group())) {
+            throw new NotProof("group", "the cluster has no group " + Integer.toUnsignedString(found.group()));
+        }
+        return keys;
     }
 
     /** What the two contradicting statements are about. */
@@ -208,19 +223,19 @@ final class ProofFile {
                 "index", evidence.index());
     }
 
-    static Map<String, Object> write(Evidence evidence, GroupContext context, String protocol) {
-        Map<String, Object> out = write(EVIDENCE, context, protocol);
+    static Map<String, Object> write(Evidence evidence, GroupContext context, EpochProofs keys) {
+        long epoch = context.epoch();
+        Map<String, Object> out = Json.object("format", epoch == 0 ? EVIDENCE : EVIDENCE_WITH_EPOCHS);
+        out.put("protocol", keys.history().roster(epoch).protocol());
+        out.put("cluster", context.cluster().toHex());
+        out.put("group", context.group());
+        out.put("epoch", epoch);
         out.putAll(statement(evidence));
         out.put("one", write(evidence.one()));
         out.put("other", write(evidence.other()));
-        return out;
-    }
-
-    private static Map<String, Object> write(String format, GroupContext context, String protocol) {
-        Map<String, Object> out = Json.object("format", format, "protocol", protocol);
-        out.put("cluster", context.cluster().toHex());
-        out.put("group", context.group());
-        out.put("epoch", context.epoch());
+        if (epoch > 0) {
+            out.put("epochs", keys.certificates(epoch).toHex());
+        }
         return out;
     }
 
@@ -232,11 +247,11 @@ final class ProofFile {
                 signed.signature().toHex());
     }
 
-    private Receipt readReceipt(JsonNode in) throws NotProof {
+    private static Receipt readReceipt(JsonNode in, EpochProofs keys) throws NotProof {
         GroupContext context = readContext(in);
         Bundle bundle;
         try {
-            bundle = Bundle.decode(bytes(in, "bundle"), cluster.limits());
+            bundle = Bundle.decode(bytes(in, "bundle"), keys.limits(context.epoch()));
         } catch (MalformedException e) {
             throw new NotProof("bundle", String.valueOf(e.getMessage()));
         }
@@ -264,7 +279,7 @@ final class ProofFile {
                 new Receipt.Outcome(in.path("refused").asBoolean(), bytes(in, "result")),
                 replies);
         try {
-            mustEqual(parse(ReceiptJson.of(receipt, cluster.protocol())), "", in);
+            mustEqual(parse(keys.toJson(receipt)), "", in);
         } catch (MalformedException e) {
             throw new NotProof("number", String.valueOf(e.getMessage()));
         }

@@ -51,7 +51,7 @@ public final class VerifyCommand extends ResultCommand {
             if (known == null) {
                 throw CommandFailed.usage("verify " + home + ": whose signatures count?", "--keys DIR/cluster.toml");
             }
-            return proofs(ProofFile.check(home, ClusterFile.read(known)));
+            return proofs(ProofFile.check(home, ProofFile.keys(known)));
         }
         ClusterFile cluster = ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known);
         List<Integer> groups =

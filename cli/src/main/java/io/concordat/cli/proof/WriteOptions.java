@@ -8,14 +8,14 @@ import io.concordat.cli.Output;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
-import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.Protocols;
-import io.concordat.remote.internal.ReceiptJson;
+import io.concordat.remote.internal.EpochProofs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,7 +43,7 @@ public final class WriteOptions {
         ClusterConnection connection = target.connect();
         try {
             if (file != null) {
-                requireReceipts(connection.cluster(), file);
+                requireReceipts(connection.refresh(), file);
             }
             return connection;
         } catch (CommandFailed e) {
@@ -56,7 +56,7 @@ public final class WriteOptions {
         if (!Protocols.named(cluster.protocol()).proofs().certifies()) {
             throw CommandFailed.usage(
                     "--receipt: members of a " + cluster.protocol() + " group sign nothing that proves an execution",
-                    "a cluster made with --protocol pbft");
+                    "a cluster made with --protocol pbft, or switched to it");
         }
         Path folder = wanted.toAbsolutePath().getParent();
         if (Files.isDirectory(wanted) || folder == null || !Files.isDirectory(folder)) {
@@ -70,15 +70,15 @@ public final class WriteOptions {
         if (wanted == null) {
             return;
         }
-        ClusterFile cluster = connection.cluster();
-        ProofContext proofContext =
-                ProofFile.proofContext(cluster, cluster.group(target.group()).id());
+        int group = connection.present().group(target.group()).id();
+        Supplier<EpochProofs> keys =
+                () -> ProofFile.keys(connection.cluster(), connection.client().history());
         Receipt receipt = ClientOptions.await(
                 Proofs.through(connection.client())
-                        .receipt(session, FIRST, ProofFile.receiptCheck(cluster, proofContext), target.timeout()),
+                        .receipt(session, FIRST, part -> keys.get().check(group, part), target.timeout()),
                 target.timeout());
         try {
-            Files.writeString(wanted, ReceiptJson.of(receipt, cluster.protocol()) + "\n");
+            Files.writeString(wanted, keys.get().toJson(receipt) + "\n");
         } catch (IOException | MalformedException e) {
             throw new CommandFailed(ErrorCode.NO_RECEIPT, "cannot write " + wanted + ": " + e, "");
         }

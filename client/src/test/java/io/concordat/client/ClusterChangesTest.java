@@ -1,0 +1,261 @@
+package io.concordat.client;
+
+import static io.concordat.client.ChangingNodes.member;
+import static io.concordat.client.ReceiptFixture.signer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.error.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterChangesTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMillis(200);
+    private static final MemberAddress FIFTH = new MemberAddress("h5", 1, 2);
+
+    private ChangingNodes nodes;
+    private ClusterClient client;
+    private ClusterChanges changes;
+
+    @BeforeEach
+    void startRaft() {
+        start("raft");
+    }
+
+    private void start(String protocol) {
+        nodes = new ChangingNodes(protocol, 4);
+        client = nodes.client();
+        changes = ClusterChanges.through(client);
+    }
+
+    private <T> T done(CompletableFuture<T> change, Duration within) {
+        nodes.run(within);
+        assertThat(change).isDone();
+        return change.join();
+    }
+
+    private void assertFails(CompletableFuture<?> change, Duration within, ErrorCode code, String... words) {
+        assertThatThrownBy(() -> done(change, within))
+                .cause()
+                .isInstanceOfSatisfying(
+                        ClientException.class, e -> assertThat(e.code()).isEqualTo(code))
+                .hasMessageContainingAll(words);
+    }
+
+    private CompletableFuture<Configuration> set(ClusterChanges by, String key) {
+        return by.change(next -> next.withSetting(key, "1"), TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft", "pbft"})
+    void aMemberIsReplacedAndEachRepeatedStepChangesNothing(String protocol) {
+        start(protocol);
+        for (int i = 0; i < 2; i++) {
+            ClusterMember added = done(changes.addLearner(signer(5).publicKey(), FIFTH, "", TIMEOUT), SOON);
+            assertThat(added).isEqualTo(member(5, false));
+        }
+        for (int i = 0; i < 2; i++) {
+            assertThat(done(changes.replace(1, 5, TIMEOUT), SOON).epoch()).isEqualTo(2);
+            assertThat(done(changes.remove(1, TIMEOUT), SOON).epoch()).isEqualTo(2);
+        }
+        assertThat(Survey.numbers(nodes.present.roster().voters())).containsExactly(2, 3, 4, 5);
+    }
+
+    @Test
+    void twoAdministratorsBothGetTheirChange() {
+        CompletableFuture<Configuration> other = set(ClusterChanges.through(nodes.client()), "b");
+
+        Configuration mine = done(set(changes, "a"), Duration.ofMillis(500));
+
+        assertThat(List.of(mine.epoch(), other.join().epoch())).containsExactlyInAnyOrder(1L, 2L);
+        assertThat(nodes.present.settings().values()).containsOnlyKeys("a", "b");
+    }
+
+    @Test
+    void aSilentMemberDelaysAChangeByLessThanASecond() {
+        nodes.handOver(next -> next);
+        done(changes.refresh(TIMEOUT), SOON);
+        nodes.node(4).silent = true;
+
+        assertThat(done(changes.remove(4, TIMEOUT), Duration.ofMillis(500)).epoch())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aChangeThatWouldLoseTheQuorumNamesTheMissingNode() {
+        nodes.handOver(next -> next.withoutMember(4));
+        nodes.network.down.add(3);
+
+        assertFails(
+                changes.remove(1, TIMEOUT), Duration.ofSeconds(3), ErrorCode.NO_QUORUM, "lose the quorum", "node 3");
+        assertThat(nodes.present.epoch()).isEqualTo(1);
+    }
+
+    @Test
+    void aPromotionWaitsForTheLearnerAndShowsItsLag() {
+        nodes.handOver(next -> next.withMember(member(5, false)));
+        nodes.network.down.add(5);
+        List<MemberProgress> seen = new ArrayList<>();
+        CompletableFuture<Configuration> promoted =
+                changes.onProgress(seen::add).promote(5, TIMEOUT);
+        nodes.run(Duration.ofSeconds(3));
+        nodes.network.down.clear();
+        nodes.node(5).refusal = "NOT_READY";
+        nodes.node(5).applied = 20;
+        nodes.run(Duration.ofSeconds(1));
+        assertThat(promoted).isNotDone();
+        assertThat(seen).extracting(MemberProgress::lag).startsWith(-1L).endsWith(30L);
+
+        nodes.node(5).refusal = "";
+
+        assertThat(done(promoted, SOON).roster().voter(5)).isPresent();
+    }
+
+    @Test
+    void aLearnerThatNeverCatchesUpIsNamedAtTheDeadline() {
+        nodes.handOver(next -> next.withMember(member(5, false)));
+        nodes.node(5).refusal = "NOT_READY";
+
+        assertFails(
+                changes.promote(5, Duration.ofSeconds(1)),
+                Duration.ofMillis(1_100),
+                ErrorCode.NOT_READY,
+                "node 5: its own reason");
+    }
+
+    @Test
+    void aFinalRefusalEndsTheChangeAtOnce() {
+        nodes.node(2).refusal = "WRONG_CONFIGURATION";
+
+        assertFails(set(changes, "a"), SOON, ErrorCode.WRONG_CONFIGURATION, "node 2: its own reason");
+    }
+
+    @Test
+    void oneByzantineMemberCannotBlockOrSpoilAChange() {
+        start("pbft");
+        nodes.handOver(next -> next);
+        nodes.node(1).claims = 1;
+
+        assertThat(done(set(changes, "a"), Duration.ofSeconds(1)).epoch()).isEqualTo(2);
+    }
+
+    @Test
+    void theFirstChangeNamesAnOldReleaseUnlessItIsRemoved() {
+        nodes.node(3).oldRelease = true;
+
+        assertFails(changes.upgrade(TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "node 3", "upgrade it first");
+        assertThat(done(changes.remove(3, TIMEOUT), SOON).epoch()).isEqualTo(1);
+    }
+
+    @Test
+    void theFirstChangeNeedsEqualFilesButNotEqualAddresses() {
+        nodes.node(1).files = own -> own.withClients(List.of());
+        assertFails(set(changes, "a"), SOON, ErrorCode.WRONG_CONFIGURATION, "node 1 has other client keys");
+
+        nodes.node(1).files = own -> own.withMember(member(2, true).at("proxy", 7, 8));
+        assertThat(done(set(changes, "a"), SOON).roster().member(2)).contains(member(2, true));
+    }
+
+    @Test
+    void theSwitchToPbftIsRefusedWhileStatesDiffer() {
+        nodes.node(3).state = "other";
+        assertFails(
+                changes.setProtocol("pbft", TIMEOUT),
+                SOON,
+                ErrorCode.VERIFICATION_FAILED,
+                "'main'",
+                "[[1, 2, 4], [3]]");
+
+        nodes.node(3).state = "equal";
+        assertThat(done(changes.setProtocol("PBFT", TIMEOUT), SOON).roster().byzantine())
+                .isTrue();
+    }
+
+    @Test
+    void anUpgradeTakesTheNewestVersionThatAllVotersHave() {
+        for (int node = 1; node <= 4; node++) {
+            nodes.node(node).versions = node == 2 ? List.of("1", "2") : List.of("1", "2", "3");
+        }
+        for (int i = 0; i < 2; i++) {
+            Configuration upgraded = done(changes.upgrade(TIMEOUT), SOON);
+            assertThat(upgraded.groups().get(0).versions()).containsExactly("2");
+            assertThat(upgraded.epoch()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aGroupNeedsItsCodeOnAllVoters() {
+        assertFails(changes.addGroup("ledger", List.of(), TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "[1, 2, 3, 4]");
+
+        Configuration added = done(changes.addGroup("more", List.of("counter"), TIMEOUT), SOON);
+
+        assertThat(added.group(1).orElseThrow().since()).isEqualTo(1);
+    }
+
+    @Test
+    void mistakesAreRefusedWithTheirReason() {
+        assertFails(changes.remove(9, TIMEOUT), SOON, ErrorCode.NO_SUCH_NODE, "[1, 2, 3, 4]");
+        assertFails(changes.rotateKey(9, TIMEOUT), SOON, ErrorCode.NO_SUCH_NODE, "[1, 2, 3, 4]");
+        assertFails(changes.replace(1, 2, TIMEOUT), SOON, ErrorCode.USAGE, "votes already");
+        assertFails(changes.revokeClient(ChangingNodes.ADMIN, TIMEOUT), SOON, ErrorCode.USAGE, "no administrator");
+        done(changes.addClient(new EnrolledClient("second", signer(101).publicKey(), true), TIMEOUT), SOON);
+        assertFails(changes.revokeClient(ChangingNodes.ADMIN, TIMEOUT), SOON, ErrorCode.USAGE, "its own key");
+        assertThat(nodes.present.epoch()).isEqualTo(1);
+    }
+
+    @Test
+    void aRotatedKeyIsTheOneThatTheNodeHasDrawn() {
+        Configuration rotated = done(changes.rotateKey(2, TIMEOUT), SOON);
+
+        assertThat(rotated.roster().member(2))
+                .contains(member(2, true).withKey(signer(52).publicKey()));
+    }
+
+    @Test
+    void anUnansweredChangeIsUnknownAndADecidedOneSaysSo() {
+        nodes.losesChanges = true;
+        assertFails(set(changes, "a"), TIMEOUT.plus(SOON), ErrorCode.TIMEOUT, "may still take effect");
+
+        nodes.losesChanges = false;
+        nodes.settles = false;
+        assertFails(set(changes, "a"), TIMEOUT.plus(SOON), ErrorCode.TIMEOUT, "epoch 1 is decided");
+    }
+
+    @Test
+    void membersShowRoleEpochAndLag() {
+        nodes.handOver(next -> next.withMember(member(5, false)));
+        nodes.node(5).applied = 8;
+        nodes.network.down.add(2);
+
+        assertThat(done(changes.members(TIMEOUT), SOON))
+                .extracting(each -> each.member().voter(), MemberProgress::epoch, MemberProgress::lag)
+                .containsExactly(
+                        tuple(true, 1L, 0L),
+                        tuple(true, -1L, -1L),
+                        tuple(true, 1L, 0L),
+                        tuple(true, 1L, 0L),
+                        tuple(false, 1L, 42L));
+    }
+
+    @Test
+    void closingTheClientEndsAWaitingChange() {
+        nodes.settles = false;
+        CompletableFuture<Configuration> waiting = set(changes, "a");
+        nodes.run(SOON);
+
+        client.close();
+
+        assertFails(waiting, SOON, ErrorCode.TIMEOUT, "closed");
+    }
+}
