@@ -13,6 +13,12 @@ public record Condition(String group, String code, String message) {
     public static final String BEHIND = "behind";
     /** The member recovers from a state loss. */
     public static final String RECOVERY = "recovery";
+    /** The cluster is in a later epoch, and the member fetches the state at its beginning. */
+    public static final String JOINING = "joining";
+
+    /** The node is no member any more, and may be stopped. */
+    public static final String REMOVED = "removed";
+
     /** Free space is below {@code disk.reserve}. */
     public static final String DISK_FULL = "disk-full";
     /** Members have different states at one index. */

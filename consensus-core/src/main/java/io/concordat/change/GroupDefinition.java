@@ -20,7 +20,7 @@ public record GroupDefinition(int id, String name, List<String> services, List<S
         versions = List.copyOf(versions);
         Fields.requireText("the name of a group", name);
         services.forEach(service -> Fields.requireText("the name of a service", service));
-        if (id < 0 || since < 0 || name.isEmpty() || versions.size() != Math.max(1, services.size())) {
+        if (since < 0 || versions.size() != Math.max(1, services.size())) {
             throw new IllegalArgumentException("group " + id + " '" + name + "' since epoch " + since
                     + " with the services " + services + " in the versions " + versions);
         }

@@ -91,13 +91,11 @@ public final class Envelope {
         }
     }
 
-    /**
-     * Whether the header matches {@code expected}, except the epoch: a new configuration reaches the members at
-     * different times.
-     */
+    /** Whether the header matches {@code expected}. A vote of one epoch must not count in another. */
     public boolean cameAlong(Route expected) {
         return Protobuf.bytes(header.getCluster()).equals(expected.context().cluster())
                 && header.getGroup() == expected.context().group()
+                && header.getEpoch() == expected.context().epoch()
                 && header.getSender() == expected.sender()
                 && header.getSenderIncarnation() == expected.senderIncarnation()
                 && header.getReceiver() == expected.receiver()
@@ -111,6 +109,10 @@ public final class Envelope {
     /** Verifies one signature; call it outside the loop. */
     public boolean verifiedBy(Verifier verifier, Bytes publicKey) {
         return verifier.verify(publicKey, signedBytes(headerBytes), signature);
+    }
+
+    public long epoch() {
+        return header.getEpoch();
     }
 
     public int kind() {
@@ -157,7 +159,12 @@ public final class Envelope {
          */
         public @Nullable Message open(Frame frame, Envelope.Route expected, @Nullable Bytes senderKey)
                 throws MalformedException, BadSignatureException {
-            Envelope envelope = Envelope.parse(frame);
+            return open(Envelope.parse(frame), expected, senderKey);
+        }
+
+        /** As above, for a frame that is parsed already. */
+        public @Nullable Message open(Envelope envelope, Envelope.Route expected, @Nullable Bytes senderKey)
+                throws MalformedException, BadSignatureException {
             if (!envelope.cameAlong(expected)) {
                 return null;
             }

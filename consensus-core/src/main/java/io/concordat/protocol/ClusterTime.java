@@ -42,6 +42,12 @@ public final class ClusterTime {
         begin(now);
     }
 
+    /** As {@link #started}, after a handover. The earlier epoch may have used the surplus already. */
+    public void continued(long now) {
+        started(now);
+        limit = agreed == 0 ? limit : agreed;
+    }
+
     /** A new leader or view begins. The bound on proposals stays, so that a second leader gets no second surplus. */
     public void begin(long now) {
         base = agreed;

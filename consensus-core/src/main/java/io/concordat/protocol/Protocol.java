@@ -40,6 +40,9 @@ public interface Protocol {
         return true;
     }
 
+    /** A learner needs the entries after {@code index}. Compaction should keep them, within its bound in bytes. */
+    default void keepLogAfter(long index) {}
+
     /** Filters messages before their signatures are verified. Always the same object. */
     default Relevance relevance() {
         return Relevance.OF_EVERYTHING;

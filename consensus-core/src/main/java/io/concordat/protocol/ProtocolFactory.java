@@ -3,6 +3,7 @@ package io.concordat.protocol;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Quorum;
 import io.concordat.config.Settings;
@@ -58,6 +59,9 @@ public interface ProtocolFactory {
     default int snapshotStride(Settings settings) {
         return 1;
     }
+
+    /** Throws {@link IllegalArgumentException} if {@link #start} would refuse these members, settings and limits. */
+    default void check(Membership members, Settings settings, Limits limits) {}
 
     /** For decorators of a protocol: methods that they do not override call the decorated factory. */
     abstract static class Forwarding implements ProtocolFactory {
@@ -115,6 +119,11 @@ public interface ProtocolFactory {
         @Override
         public int snapshotStride(Settings settings) {
             return factory.snapshotStride(settings);
+        }
+
+        @Override
+        public void check(Membership members, Settings settings, Limits limits) {
+            factory.check(members, settings, limits);
         }
     }
 

@@ -11,6 +11,7 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,9 @@ public record ProtocolStart(
         @Nullable Signer signer,
         List<RecordOp.Put> ownMessages) {
 
+    private static final String FIRST_INDEX = "epoch.first-index";
+    private static final String FIRST_LEADER = "epoch.first-leader";
+
     /** The configuration in force at the end of the log. */
     public Membership members() {
         return configurations.get(configurations.size() - 1).membership();
@@ -54,7 +58,28 @@ public record ProtocolStart(
 
     /** The last entry that the state contains. */
     public long executed() {
-        return snapshot == null ? 0 : snapshot.index();
+        return snapshot == null ? boundary.index() : snapshot.index();
+    }
+
+    /** The first entry of the epoch. It holds the configuration, is equal at all members, and needs no agreement. */
+    public long firstIndex() {
+        return settings.number(FIRST_INDEX, 1, 1, Long.MAX_VALUE);
+    }
+
+    /**
+     * After a handover, the member that should lead first. It is 0 after a restart, when an earlier incarnation may
+     * have taken part in this epoch.
+     */
+    public int firstLeader() {
+        return (int) settings.number(FIRST_LEADER, 0, 0, Integer.MAX_VALUE);
+    }
+
+    /** {@code agreed} with the values of {@link #firstIndex} and {@link #firstLeader}. */
+    public static Settings ofEpoch(Settings agreed, long firstIndex, int firstLeader) {
+        TreeMap<String, String> values = new TreeMap<>(agreed.values());
+        values.put(FIRST_INDEX, Long.toString(firstIndex));
+        values.put(FIRST_LEADER, Integer.toString(firstLeader));
+        return new Settings(values);
     }
 
     /** Entries from {@code firstIndex} up to the next run have this term. */

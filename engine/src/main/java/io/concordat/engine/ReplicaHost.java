@@ -3,26 +3,23 @@ package io.concordat.engine;
 import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.GroupStatus;
-import io.concordat.batch.GroupContext;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.log.LogWriter;
-import io.concordat.engine.internal.log.RecordLog;
-import io.concordat.engine.internal.log.Watermark.OwnIncarnations;
 import io.concordat.engine.internal.log.Watermark.PeerIncarnation;
-import io.concordat.engine.internal.replica.Conditions;
+import io.concordat.engine.internal.replica.GroupHost;
+import io.concordat.engine.internal.replica.HostedGroups;
+import io.concordat.engine.internal.replica.NodeAdministration;
 import io.concordat.engine.internal.replica.PeerIncarnations;
-import io.concordat.engine.internal.replica.Replica;
-import io.concordat.engine.internal.replica.ReplicaContext;
-import io.concordat.engine.internal.replica.ReplicaContext.CryptoCounters;
-import io.concordat.engine.internal.replica.ReplicaContext.OpenedGroup;
+import io.concordat.engine.internal.replica.SpaceWatch;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
-import io.concordat.protocol.Event;
-import io.concordat.runtime.HostRuntime;
-import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -30,16 +27,14 @@ import io.concordat.transport.Transport.ClientReceiver;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerReceiver;
+import io.concordat.transport.Transport.PeerReceiver.Flow;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -57,11 +52,11 @@ public final class ReplicaHost implements AutoCloseable {
     private static final Duration DISK_CLOSES = Duration.ofSeconds(60);
 
     private final HostSetup setup;
+    private final HostedGroups groups;
     private final LogWriter writer;
-    private final List<RecordLog> logs;
     private final PeerIncarnations incarnations;
+    private final NodeAdministration administration;
     private final SpaceWatch space;
-    private final TreeMap<Integer, Replica> replicas = new TreeMap<>();
     private final CompletableFuture<Void> stopBegun = new CompletableFuture<>();
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicBoolean leaving = new AtomicBoolean();
@@ -69,74 +64,53 @@ public final class ReplicaHost implements AutoCloseable {
     private final AtomicBoolean logClosing = new AtomicBoolean();
     private final CountDownLatch released = new CountDownLatch(1);
 
-    private ReplicaHost(HostSetup setup, List<OpenedGroup> groups, long incarnation) {
+    private ReplicaHost(HostSetup setup, HostedGroups groups) {
         this.setup = setup;
-        HostRuntime runtime = setup.runtime();
-        Loop readLoop = runtime.newLoop("log-read");
-        this.writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock());
-        this.logs = groups.stream().map(g -> g.log().log()).toList();
-        OwnIncarnations stored = logs.stream()
-                .map(RecordLog::starts)
-                .max(Comparator.comparingLong(OwnIncarnations::boot))
-                .orElseThrow(() -> new IllegalArgumentException("a node without groups"));
-        List<PeerIncarnation> met =
-                logs.stream().flatMap(log -> log.peers().stream()).toList();
-        this.incarnations = new PeerIncarnations(setup, incarnation, stored, met);
-        this.space = new SpaceWatch(setup.disk(), readLoop, runtime.pool(), full -> replicas.values()
-                .forEach(r -> r.diskSpace(full)));
-        CryptoCounters counters = new CryptoCounters();
-        for (int i = 0; i < groups.size(); i++) {
-            HostSetup.HostedGroup group = setup.groups().get(i);
-            OpenedGroup opened = groups.get(i);
-            ReplicaContext context = new ReplicaContext(
-                    setup,
-                    group,
-                    context(setup, group),
-                    opened.log(),
-                    opened.store(),
-                    writer,
-                    readLoop,
-                    incarnations,
-                    counters,
-                    new Conditions(),
-                    this::fail);
-            replicas.put(group.id(), new Replica(context, opened));
-        }
+        this.groups = groups;
+        this.writer = groups.node().writer();
+        this.incarnations = groups.node().incarnations();
+        this.administration = new NodeAdministration(groups);
+        this.space = new SpaceWatch(
+                setup.disk(), groups.node().readLoop(), setup.runtime().pool(), groups::diskSpace);
     }
 
     /**
      * Opens every group's log, starts the replicas and then the transport. Blocks while the logs are read. From then on
-     * the host owns disk and transport and closes both; after {@code StartRefused} the caller still owns them.
+     * the host owns disk and transport and closes both; after {@code StartRefused} the caller still owns them. The
+     * configuration of such a node cannot change while it runs.
      */
     public static ReplicaHost start(HostSetup setup) throws StartRefused {
-        List<OpenedGroup> opened = new ArrayList<>();
-        // Never 0: that means "unknown" on the wire.
-        long incarnation = setup.runtime().random().nextLong() | 1;
-        for (HostSetup.HostedGroup group : setup.groups()) {
-            try {
-                opened.add(OpenedGroup.open(setup, group, context(setup, group), incarnation));
-            } catch (MachineFailure e) {
-                throw e.refusal();
-            } catch (StorageException e) {
-                throw new StartRefused(e.code(), "group " + group.name() + ": " + e.getMessage(), e);
-            }
+        try {
+            return start(setup, new FixedEpoch(setup));
+        } catch (IllegalArgumentException e) {
+            throw new StartRefused(ErrorCode.USAGE, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /**
+     * As above, for the modules of Concordat. {@code setup} gives what is the same in all epochs, and {@code epochs}
+     * the rest.
+     */
+    @SuppressWarnings("exports")
+    public static ReplicaHost start(HostSetup setup, EpochHost epochs) throws StartRefused {
+        CompletableFuture<String> failure = new CompletableFuture<>();
         ReplicaHost host;
         try {
-            host = new ReplicaHost(setup, opened, incarnation);
+            host = new ReplicaHost(setup, HostedGroups.open(setup, epochs, failure::complete));
         } catch (MachineFailure e) {
             throw e.refusal();
         } catch (IllegalArgumentException e) {
             throw new StartRefused(ErrorCode.USAGE, String.valueOf(e.getMessage()), e);
         }
-        host.replicas.values().forEach(Replica::start);
+        CompletableFuture<Void> unused = failure.thenAccept(host::fail);
+        host.groups.start();
         host.space.start();
         try {
             setup.transport().start(host.new FromPeers(), host.new FromClients());
         } catch (RuntimeException e) {
             // For example a port in use. The caller keeps disk and transport, so the replicas must stop.
             host.space.stop();
-            host.replicas.values().forEach(r -> r.stop(ErrorCode.LEADERSHIP_LOST, "never started", () -> {}));
+            host.groups.close().forEach(r -> r.stop(ErrorCode.LEADERSHIP_LOST, "never started", () -> {}));
             throw e;
         }
         return host;
@@ -145,7 +119,29 @@ public final class ReplicaHost implements AutoCloseable {
     /** Completed once every group has executed the entries that its log held at the start, which needs a quorum. */
     public CompletableFuture<Void> replayed() {
         return CompletableFuture.allOf(
-                replicas.values().stream().map(Replica::replayed).toArray(CompletableFuture[]::new));
+                groups.all().stream().map(GroupHost::replayed).toArray(CompletableFuture[]::new));
+    }
+
+    /** The names of the groups by their numbers. A change may add some. */
+    public SortedMap<Integer, String> groups() {
+        return groups.names();
+    }
+
+    /** The configuration in which group 0 runs here. */
+    public Configuration configuration() {
+        return groups.configuration();
+    }
+
+    /** For the modules of Concordat: the newest history of group 0 that this node has verified. */
+    @SuppressWarnings("exports")
+    public EpochHistory history() {
+        return groups.history();
+    }
+
+    /** For the modules of Concordat: certificates of group 0 from any source. They are verified here. */
+    @SuppressWarnings("exports")
+    public void learn(EpochUpdate update) {
+        groups.learn(update);
     }
 
     /** The role of this node in {@code group}, which it hosts. */
@@ -161,7 +157,13 @@ public final class ReplicaHost implements AutoCloseable {
         } else if (leader != 0 && now.getConditionsCount() > 0 && !role.equals("recovery")) {
             role = "unavailable";
         }
-        return new GroupStatus(role, now.getTerm(), leader, now.getCommitIndex(), now.getAppliedIndex());
+        // Terms begin at 0 in each epoch.
+        return new GroupStatus(
+                role,
+                (now.getEpoch() << Integer.SIZE) + now.getTerm(),
+                leader,
+                now.getCommitIndex(),
+                now.getAppliedIndex());
     }
 
     /** Whether storage or an invariant has failed: the node must be closed. */
@@ -217,8 +219,8 @@ public final class ReplicaHost implements AutoCloseable {
         CompletableFuture<Void> unused = stopBegun.thenRun(listener);
     }
 
-    private Replica replica(int group) {
-        Replica replica = replicas.get(group);
+    private GroupHost replica(int group) {
+        GroupHost replica = groups.get(group);
         if (replica == null) {
             throw new IllegalArgumentException("this node hosts no group " + group);
         }
@@ -230,7 +232,7 @@ public final class ReplicaHost implements AutoCloseable {
      * closed.
      */
     public AutoCloseable listen(int group, long afterIndex, Changes.Listener listener) {
-        for (HostSetup.HostedGroup hosted : setup.groups()) {
+        for (HostSetup.HostedGroup hosted : groups.setup().groups()) {
             ChangeFeed changes = hosted.changes();
             if (hosted.id() == group && changes != null) {
                 return changes.listen(afterIndex, listener);
@@ -239,19 +241,16 @@ public final class ReplicaHost implements AutoCloseable {
         throw new IllegalArgumentException("the changes of group " + group + " are not kept: it consists of services");
     }
 
-    private static GroupContext context(HostSetup setup, HostSetup.HostedGroup group) {
-        return new GroupContext(setup.cluster(), group.id(), setup.genesis().epoch());
-    }
-
     /** A failure of one group stops all: they share the disk, and a broken invariant may affect every group. */
     private void fail(String reason) {
         if (!failed.compareAndSet(false, true)) {
             return;
         }
         LOG.error("node {} stops: {}", setup.self(), reason);
-        replicas.values().forEach(r -> r.conditions().raise(Condition.FAILED, reason));
+        List<GroupHost> all = groups.close();
+        all.forEach(r -> r.conditions().raise(Condition.FAILED, reason));
         space.stop();
-        replicas.values().forEach(r -> r.stop(ErrorCode.STORAGE_FAILED, reason, () -> {}));
+        all.forEach(r -> r.stop(ErrorCode.STORAGE_FAILED, reason, () -> {}));
         setup.facts().failed(reason);
     }
 
@@ -264,27 +263,27 @@ public final class ReplicaHost implements AutoCloseable {
             done.run();
             return;
         }
-        replicas.values().forEach(r -> r.conditions().raise(Condition.CLOSED, "the node was closed"));
+        List<GroupHost> all = groups.close();
+        all.forEach(r -> r.conditions().raise(Condition.CLOSED, "the node was closed"));
         stopBegun.complete(null);
-        AtomicInteger leads = new AtomicInteger(replicas.size());
-        replicas.values()
-                .forEach(r -> r.transferLeadership(() -> {
-                    if (leads.decrementAndGet() == 0) {
-                        stopping.set(true);
-                        stopNow(done);
-                    }
-                }));
+        AtomicInteger leads = new AtomicInteger(all.size());
+        all.forEach(r -> r.transferLeadership(() -> {
+            if (leads.decrementAndGet() == 0) {
+                stopping.set(true);
+                stopNow(done);
+            }
+        }));
     }
 
     private void stopNow(Runnable done) {
         space.stop();
-        AtomicInteger left = new AtomicInteger(replicas.size());
+        AtomicInteger left = new AtomicInteger(groups.all().size());
         Runnable stopped = () -> {
             if (left.decrementAndGet() == 0) {
                 closeLog(done);
             }
         };
-        replicas.values().forEach(r -> r.stop(ErrorCode.LEADERSHIP_LOST, "the node is stopping", stopped));
+        groups.all().forEach(r -> r.stop(ErrorCode.LEADERSHIP_LOST, "the node is stopping", stopped));
     }
 
     private void closeLog(Runnable done) {
@@ -292,7 +291,7 @@ public final class ReplicaHost implements AutoCloseable {
             done.run();
             return;
         }
-        writer.close(logs, Completion.of(failure -> {
+        writer.close(groups.logs(), Completion.of(failure -> {
             if (failure != null) {
                 LOG.warn("the log could not be closed cleanly: {}", failure);
             }
@@ -315,7 +314,7 @@ public final class ReplicaHost implements AutoCloseable {
     @Override
     public void close() {
         stopAndWait();
-        for (HostSetup.HostedGroup group : setup.groups()) {
+        for (HostSetup.HostedGroup group : groups.setup().groups()) {
             ChangeFeed changes = group.changes();
             if (changes != null) {
                 changes.endListeners();
@@ -349,27 +348,20 @@ public final class ReplicaHost implements AutoCloseable {
         public void connected(int node, PeerHello theirs) {
             PeerIncarnation met = incarnations.met(node, theirs);
             String rollback = incarnations.rolledBack(node, theirs.seen());
-            for (Replica replica : replicas.values()) {
-                if (rollback != null) {
-                    replica.rolledBack(rollback);
-                }
-                if (met != null) {
-                    replica.peerStarted(met);
-                }
-                replica.stepLater(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
-            }
+            groups.all().forEach(group -> group.connected(node, theirs, met, rollback));
         }
 
         @Override
         public void disconnected(int node, boolean reset) {
-            replicas.values().forEach(r -> r.stepLater(new Event.PeerUnreachable(node, reset)));
+            incarnations.disconnected(node);
+            groups.all().forEach(group -> group.disconnected(node, reset));
         }
 
         @Override
         public void received(int node, Lane lane, Frame frame, Flow flow) {
-            Replica replica = replicas.get(frame.group());
-            if (replica != null && !stopping.get()) {
-                replica.peers().received(node, lane, frame, flow);
+            GroupHost group = groups.get(frame.group());
+            if (group != null && !stopping.get()) {
+                group.received(node, lane, frame, flow);
             }
         }
     }
@@ -380,76 +372,20 @@ public final class ReplicaHost implements AutoCloseable {
 
         @Override
         public void received(ClientConnection client, Frame frame) {
-            Replica replica = replicas.get(frame.group());
-            if (replica == null) {
+            if (stopping.get() || administration.received(client, frame)) {
+                return;
+            }
+            GroupHost group = groups.get(frame.group());
+            if (group != null) {
+                group.received(client, frame);
+            } else if (!groups.answersFor(client, frame)) {
                 client.close(ErrorCode.MALFORMED + ": this node hosts no group " + frame.group());
-            } else if (!stopping.get()) {
-                replica.clients().received(client, frame);
             }
         }
 
         @Override
         public void closed(ClientConnection client) {
-            replicas.values().forEach(r -> r.clients().closed(client));
-        }
-    }
-
-    /**
-     * Checks periodically whether the disk has only its reserve left, and reports changes. A failing file system may
-     * answer slowly, so it is asked in the pool, one request at a time.
-     */
-    static final class SpaceWatch {
-        private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
-        private static final long PERIOD_NANOS = 250_000_000;
-
-        private final Disk disk;
-        private final Loop loop;
-        private final Executor pool;
-        private final Consumer<Boolean> changed;
-        private boolean full;
-        private volatile boolean stopped;
-
-        SpaceWatch(Disk disk, Loop loop, Executor pool, Consumer<Boolean> changed) {
-            this.disk = disk;
-            this.loop = loop;
-            this.pool = pool;
-            this.changed = changed;
-        }
-
-        void start() {
-            pool.execute(this::check);
-        }
-
-        void stop() {
-            stopped = true;
-        }
-
-        private void check() {
-            if (stopped) {
-                return;
-            }
-            try {
-                boolean now = disk.shortOfSpace();
-                loop.execute(() -> checked(now));
-            } catch (IOException | RuntimeException e) {
-                LOG.debug("the file system does not report its free space", e);
-                loop.execute(() -> checked(full));
-            }
-        }
-
-        private void checked(boolean now) {
-            if (stopped) {
-                return;
-            }
-            if (now != full) {
-                full = now;
-                LOG.warn(
-                        now
-                                ? "Free space is below disk.reserve. Writes are refused until space is freed."
-                                : "the disk has room again");
-                changed.accept(now);
-            }
-            loop.schedule(PERIOD_NANOS, this::start);
+            groups.all().forEach(group -> group.closed(client));
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 /**
  * Timeouts and sizes, from the settings of the group. Durations are in nanoseconds.
  *
+ * @param firstIndex the first entry of the epoch, which counts as a stable checkpoint without proof
  * @param requestNanos how long a request may wait for its execution before the primary is suspected
  * @param longestNanos the upper bound of that timeout, which doubles with every failed view
  * @param beatNanos between two beats while requests wait
@@ -24,6 +25,7 @@ import java.util.List;
  * @param trailingBytes log kept before the newest snapshot, for replicas that lag behind
  */
 record PbftConfig(
+        long firstIndex,
         long requestNanos,
         long longestNanos,
         long beatNanos,
@@ -45,9 +47,14 @@ record PbftConfig(
     private static final int FRAME_HEADER = 1_024;
 
     static PbftConfig of(Settings settings, Limits limits) {
+        return of(settings, limits, 1);
+    }
+
+    static PbftConfig of(Settings settings, Limits limits, long firstIndex) {
         int every = checkpointEvery(settings);
         long request = settings.durationNanos("pbft.request-timeout", "2s");
         return new PbftConfig(
+                firstIndex,
                 request,
                 request << MAX_DOUBLINGS,
                 Math.min(BEAT_NANOS, request / 4),

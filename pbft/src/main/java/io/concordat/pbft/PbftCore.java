@@ -40,6 +40,7 @@ final class PbftCore {
     final ClusterTime time;
     final SlotWindow slots;
     final DiskReserve reserve;
+    private final boolean handedOver;
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
     private final SortedMap<Integer, Allowance> answers = new TreeMap<>();
@@ -56,14 +57,15 @@ final class PbftCore {
         this.self = start.self();
         this.context = start.context();
         this.quorums = Quorums.of(start.members());
-        this.config = PbftConfig.of(start.settings(), start.limits());
+        this.config = PbftConfig.of(start.settings(), start.limits(), start.firstIndex());
+        this.handedOver = start.firstLeader() != 0;
         this.limits = start.limits();
         this.guard = new SigningGuard(signer, context, self);
         this.out =
                 new StepOutput(quorums.members().stream().filter(m -> m != self).toList(), start.nextIoSeq());
         this.view = new CurrentView(quorums, self, start.hardState().term(), PbftRecords.viewHadBegun(start));
         this.time = new ClusterTime(start.lastProposedNanos(), 0);
-        this.slots = new SlotWindow(config.window(), ViewChangeRules.GENESIS);
+        this.slots = new SlotWindow(config.window(), config.firstIndex());
         this.reserve = new DiskReserve(quorums.size());
         config.requireFrames(quorums, limits);
         if (start.hardState().vote() == self) {
@@ -78,7 +80,11 @@ final class PbftCore {
     void now(long moment) {
         if (now == Long.MIN_VALUE) {
             view.started(moment);
-            time.started(moment);
+            if (handedOver) {
+                time.continued(moment);
+            } else {
+                time.started(moment);
+            }
         }
         now = Math.max(now, moment);
     }

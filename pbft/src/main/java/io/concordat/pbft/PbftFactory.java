@@ -1,5 +1,7 @@
 package io.concordat.pbft;
 
+import io.concordat.config.Limits;
+import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
 import io.concordat.pbft.PbftRecords.PbftPromises;
@@ -54,6 +56,11 @@ public final class PbftFactory implements ProtocolFactory {
     @Override
     public boolean compacts() {
         return true;
+    }
+
+    @Override
+    public void check(Membership members, Settings settings, Limits limits) {
+        PbftConfig.of(settings, limits).requireFrames(PbftConfig.Quorums.of(members), limits);
     }
 
     /** Only at a checkpoint the state is proved. */

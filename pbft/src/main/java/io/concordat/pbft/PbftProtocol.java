@@ -61,6 +61,7 @@ public final class PbftProtocol implements Protocol {
     private final PbftMessage.Visitor fromPeers = new FromPeers();
     private boolean failed;
     private boolean refusesAll;
+    private long keptAfter = Long.MAX_VALUE;
     private long executed;
 
     public PbftProtocol(ProtocolStart start) {
@@ -136,7 +137,8 @@ public final class PbftProtocol implements Protocol {
         transfer.settle();
         // If one write appended to the log and moved its beginning, the whole log would seem to be replaced.
         if (!core.out.movesTail()) {
-            long marked = compaction.settle(catchup::neededAfter, execution.appendedBytes());
+            long marked =
+                    compaction.settle(() -> Math.min(keptAfter, catchup.neededAfter()), execution.appendedBytes());
             if (marked > 0) {
                 snapshotRequests.ready(marked);
             }
@@ -198,6 +200,11 @@ public final class PbftProtocol implements Protocol {
     @Override
     public Relevance relevance() {
         return lateVotes;
+    }
+
+    @Override
+    public void keepLogAfter(long index) {
+        keptAfter = index;
     }
 
     @Override

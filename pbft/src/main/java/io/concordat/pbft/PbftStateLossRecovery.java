@@ -144,7 +144,7 @@ final class PbftStateLossRecovery {
     /** An unproved height or view would keep this replica silent for as long as a Byzantine one likes. */
     private @Nullable String validate(StateReply message) {
         CheckpointCertificate stable = message.stable();
-        long proved = stable == null ? ViewChangeRules.GENESIS : stable.index();
+        long proved = stable == null ? core.config.firstIndex() : stable.index();
         if (message.index() < proved || message.index() > proved + core.config.window()) {
             return "slot " + message.index() + " is not within a window above " + proved + ", which is proved";
         }

@@ -51,7 +51,7 @@ final class ViewChangeRules {
             return "its signer is no member";
         }
         CheckpointCertificate stable = message.stable();
-        if (stable == null && statement.index() != GENESIS) {
+        if (stable == null && statement.index() != config.firstIndex()) {
             return "a stable checkpoint at " + statement.index() + " without proof";
         }
         if (stable != null) {

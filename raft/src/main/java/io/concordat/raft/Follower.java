@@ -53,6 +53,9 @@ final class Follower implements RoleState {
     public void tick() {
         if (deadline == UNSET) {
             enter();
+            if (core.firstLeader == core.self && core.term() == 0) {
+                deadline = core.now();
+            }
         }
         reads.tick();
         if ((core.now() < deadline && !core.isOnlyMember()) || core.boundByLease()) {

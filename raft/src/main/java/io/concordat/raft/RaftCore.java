@@ -25,6 +25,9 @@ import java.util.TreeMap;
 /** The state that all roles of one replica share, and the rules that hold in every role. */
 final class RaftCore {
     final int self;
+    /** After a handover, the member that campaigns without waiting for its timer; else 0. */
+    final int firstLeader;
+
     final GroupContext context;
     final RaftConfig config;
     final RandomSource random;
@@ -57,6 +60,7 @@ final class RaftCore {
 
     RaftCore(ProtocolStart start, StepOutput out) {
         this.self = start.self();
+        this.firstLeader = start.firstLeader();
         this.context = start.context();
         this.config = RaftConfig.of(start.settings(), start.limits());
         this.random = start.random();
@@ -91,7 +95,11 @@ final class RaftCore {
 
     void now(long nanos) {
         if (now == Long.MIN_VALUE) {
-            bindToLease(nanos); // the previous incarnation may have been bound
+            // The previous incarnation may have been bound. A lease of an earlier epoch answers no read any more.
+            leaseBoundUntil = nanos;
+            if (firstLeader == 0) {
+                bindToLease(nanos);
+            }
         }
         now = nanos;
     }

@@ -1,5 +1,8 @@
 package io.concordat.raft;
 
+import io.concordat.config.Limits;
+import io.concordat.config.Membership;
+import io.concordat.config.Settings;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.PromiseRules;
 import io.concordat.protocol.PromiseRules.DurableImage;
@@ -39,6 +42,11 @@ public final class RaftFactory implements ProtocolFactory {
     @Override
     public boolean compacts() {
         return true;
+    }
+
+    @Override
+    public void check(Membership members, Settings settings, Limits limits) {
+        RaftConfig unused = RaftConfig.of(settings, limits);
     }
 
     /**

@@ -106,6 +106,11 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public void keepLogAfter(long index) {
+        core.snapshots.keepLogAfter(index);
+    }
+
+    @Override
     public long proposableTime(long now) {
         return core.role() instanceof Leader leader ? leader.proposableTime(now) : core.log.lastProposedNanos();
     }

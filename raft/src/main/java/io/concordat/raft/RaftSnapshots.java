@@ -24,6 +24,7 @@ final class RaftSnapshots {
     private final LogStart.Retention retention;
     private @Nullable SnapshotMark fetching;
     private @Nullable SnapshotMark swapping;
+    private long keptAfter = Long.MAX_VALUE;
 
     RaftSnapshots(RaftCore core) {
         this.core = core;
@@ -32,6 +33,10 @@ final class RaftSnapshots {
         if (start != null) {
             retention.marked(start.id().position(), 0);
         }
+    }
+
+    void keepLogAfter(long index) {
+        keptAfter = index;
     }
 
     /** Compacts the log: a snapshot of the state that was executed here is durable. */
@@ -47,7 +52,8 @@ final class RaftSnapshots {
                 mark.index(),
                 mark.id().term());
         retention.marked(mark.id().position(), log.appendedBytes());
-        LogTail boundary = retention.choose(log.boundary(), core.role().neededAfter(), log.appendedBytes());
+        long needed = Math.min(keptAfter, core.role().neededAfter());
+        LogTail boundary = retention.choose(log.boundary(), needed, log.appendedBytes());
         log.compact(boundary, mark);
         core.out.add(new Effect.Compact(boundary.index()));
     }

@@ -116,6 +116,9 @@ public final class ChangeRules {
             }
         }
         for (GroupDefinition group : next.groups()) {
+            if (group.id() < 0 || group.name().isBlank()) {
+                return "a group needs a name and a number from 0 on";
+            }
             if (present.group(group.id()).isEmpty() && group.since() != next.epoch()) {
                 return "the new group '" + group.name() + "' must begin in epoch " + next.epoch();
             }

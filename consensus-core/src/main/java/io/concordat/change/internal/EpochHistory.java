@@ -68,6 +68,11 @@ public final class EpochHistory {
                 firstEpoch == epoch() ? configuration : null);
     }
 
+    /** This history as it was in an earlier epoch, without the configuration. */
+    public EpochHistory upTo(long epoch) {
+        return new EpochHistory(this, group, since, certificates.subList(0, Math.toIntExact(epoch)), null);
+    }
+
     public Bytes cluster() {
         return cluster;
     }

@@ -4,7 +4,10 @@ import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.state.FrozenState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
@@ -52,6 +55,15 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
             write(own, new CheckedOutputStream(new CountingStream(), crc));
         }
         return crc.getValue();
+    }
+
+    /** The machine's own structure, for {@code restore}. */
+    InputStream ownBytes() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        if (own != null) {
+            write(own, bytes);
+        }
+        return new ByteArrayInputStream(bytes.toByteArray());
     }
 
     private static void write(Frozen structure, OutputStream out) {

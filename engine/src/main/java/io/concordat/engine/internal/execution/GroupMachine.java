@@ -27,6 +27,7 @@ import io.concordat.runtime.Invariant;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
@@ -58,6 +59,8 @@ public final class GroupMachine {
     private final CurrentCommand execution;
     private final ChangeRecorder changes = new ChangeRecorder();
     private final boolean changedByOpen;
+    private @Nullable ChangeJudge judge;
+    private @Nullable EpochEnd end;
     private Sessions sessions;
     private BundleExecution bundles;
     private GroupFacts facts;
@@ -91,8 +94,12 @@ public final class GroupMachine {
         this.membership = configuration == null ? null : Membership.decode(configuration);
         this.execution = new CurrentCommand(sessions, machines.calls());
         execution.batch(facts.index(), facts.effectiveNanos());
+        EpochEnd marked = EpochEnd.read(state);
+        this.end = marked != null && marked.ends(context) ? marked : null;
         int before = state.fingerprint();
-        this.user = new UserMachine(machines, state, execution, quota, changes);
+        state.writable(true);
+        MachineSource source = marked == null || end != null ? machines : machines.after(marked.version());
+        this.user = new UserMachine(source, state, execution, quota, changes);
         this.changedByOpen = state.fingerprint() != before;
         this.bundles = new BundleExecution(context, sessions, user);
         state.writable(false);
@@ -105,6 +112,45 @@ public final class GroupMachine {
             changes.publishTo(feed);
         }
         user.settled(facts.index(), facts.effectiveNanos());
+    }
+
+    /** As {@link #publishChangesTo}, for a state that continues from the last one that {@code feed} has seen. */
+    public void continueChangesOf(@Nullable ChangeFeed feed) {
+        if (feed != null) {
+            changes.publishTo(feed);
+            if (changedByOpen) {
+                changes.addUnlisted();
+            }
+        }
+        user.settled(facts.index(), facts.effectiveNanos());
+    }
+
+    /** Must be called before a batch with a change is executed. */
+    public void judgeChangesBy(ChangeJudge rules) {
+        judge = rules;
+    }
+
+    /** Not null once a valid change was executed. Later entries of this epoch are void. */
+    public @Nullable EpochEnd end() {
+        return end;
+    }
+
+    /**
+     * The next epoch's group on the state at which an epoch has ended. Keyed state is shared, not copied. Throws {@link
+     * MachineFailure} if the machine does not open.
+     */
+    public static GroupMachine continuing(
+            FrozenGroup last, GroupContext context, Limits limits, Settings settings, MachineSource machines) {
+        MerkleState state = new MerkleState(last.view());
+        try {
+            GroupMachine next = new GroupMachine(context, limits, settings, machines, state);
+            if (last.own() != null) {
+                next.restoreOwn(last.ownBytes());
+            }
+            return next;
+        } catch (MalformedException e) {
+            throw new Invariant.Violation("the state of the last epoch cannot be read: " + e.getMessage());
+        }
     }
 
     /** A group before its first batch. */
@@ -170,6 +216,7 @@ public final class GroupMachine {
     public Applied apply(LogEntry entry, Predicate<Bundle> awaited, Consumer<BundleResult> early) {
         Batch batch = entry.batch();
         Invariant.check(!broken, "a batch was applied after an earlier one had failed");
+        Invariant.check(end == null, "a batch was applied after the end of its epoch");
         Invariant.check(
                 batch.index() == facts.index() + 1,
                 "batch %d applied to a state that ends at %d",
@@ -218,6 +265,7 @@ public final class GroupMachine {
         if (next != null) {
             membership = next;
             state.put(GroupFacts.CONFIGURATION_KEY, next.encode());
+            EpochEnd.remove(state);
         }
         // Results that have left are final, so their commands run as they did the first time.
         int answered = results.handedOver;
@@ -226,7 +274,9 @@ public final class GroupMachine {
                 continue;
             }
             user.checkDeadlines(again && answered <= 0);
-            BundleResult result = bundles.run(bundle, batch.index(), now);
+            BundleResult result = bundle.isChange() && bundles.ours(bundle)
+                    ? change(bundle, now)
+                    : bundles.run(bundle, batch.index(), now);
             if (answered-- <= 0) {
                 results.add(result);
             }
@@ -243,7 +293,18 @@ public final class GroupMachine {
         return askDeadline(false) || !mayRepeat || user.hasOwnStructure();
     }
 
+    private BundleResult change(Bundle bundle, long now) {
+        ChangeJudge.Verdict verdict =
+                Objects.requireNonNull(judge, "nothing judges changes here").judge(bundle, now, end, user::version);
+        if (verdict.end() != null) {
+            end = verdict.end();
+            end.write(state);
+        }
+        return verdict.result();
+    }
+
     private void revertTo(FrozenState before) {
+        end = null;
         state.revertTo(before);
         changes.clear();
         try {
@@ -411,6 +472,11 @@ public final class GroupMachine {
     /** How many sessions the state holds, open and ended ones. */
     public int sessions() {
         return sessions.known();
+    }
+
+    /** The cluster time of the last batch. */
+    public long effectiveNanos() {
+        return facts.effectiveNanos();
     }
 
     public long appliedIndex() {

@@ -29,6 +29,12 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
         return version;
     }
 
+    /** For the first state of an epoch, whose predecessor has run {@code earlier}. */
+    MachineSource after(String earlier) {
+        return new MachineSource(
+                machines, calls, !calls.reading("version", create()::version).equals(earlier));
+    }
+
     StateMachine create() {
         return calls.reading("its supplier", machines::get);
     }

@@ -52,6 +52,16 @@ final class UserMachine {
         moment.drop();
     }
 
+    /** Empty when the machine throws. */
+    String version() {
+        try {
+            return calls.reading("version", machine::version);
+        } catch (MachineFailure e) {
+            e.rethrowIfLocal();
+            return "";
+        }
+    }
+
     /** The whole batch was rolled back. */
     void reverted(StateQuota before) {
         quota = before;

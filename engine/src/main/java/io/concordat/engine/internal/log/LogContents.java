@@ -237,6 +237,7 @@ final class LogContents {
      * the link to the entry before.
      */
     static final class ChainWalk {
+        private final LogSetup setup;
         private final GroupContext context;
         private final Limits limits;
         private final KeyValueStore bodies;
@@ -244,6 +245,7 @@ final class LogContents {
 
         /** @param previous what the first entry must follow, or null to take the first entry as it comes */
         ChainWalk(LogSetup setup, @Nullable LogTail previous) {
+            this.setup = setup;
             this.context = setup.context();
             this.limits = setup.limits();
             this.bodies = setup.disk().store();
@@ -283,10 +285,12 @@ final class LogContents {
             if (entry.index() != before.index() + 1) {
                 throw new MalformedException("follows " + before.index() + ": records between them are missing");
             }
-            if (entry.term() < before.term()) {
+            GroupContext agreedIn = setup.contextAt(entry.index());
+            if (entry.term() < before.term()
+                    && agreedIn.epoch() == setup.contextAt(before.index()).epoch()) {
                 throw new MalformedException("term " + entry.term() + " follows term " + before.term());
             }
-            Hash link = LogChain.link(before.hash(), entry.term(), entry.batch().digest(context));
+            Hash link = LogChain.link(before.hash(), entry.term(), entry.batch().digest(agreedIn));
             if (!link.equals(entry.hash())) {
                 throw new MalformedException("its hash does not continue the chain");
             }

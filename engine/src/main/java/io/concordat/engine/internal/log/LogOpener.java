@@ -35,6 +35,28 @@ final class LogOpener {
         this.owner = setup.owner();
         this.group = owner.group();
         this.slots = WatermarkSlots.open(setup.disk(), owner);
+        slots.logIsIn(setup.epoch());
+    }
+
+    OpenedLog unbegun(OwnIncarnations starts, boolean fresh) {
+        Watermark found = slots.found();
+        boolean lost = found == null ? !fresh : found.stateLost() || slots.copiedWhileRunning();
+        slots.start(starts, HardState.INITIAL, LogTail.EMPTY, null, lost);
+        Recovery recovery = lost ? new Recovery.StateLoss("the log of the group is missing") : new Recovery.Intact();
+
+        // How far earlier records reach is unknown.
+        RecordLog log = new RecordLog(setup, slots, Long.MAX_VALUE - 1, 0);
+        return new OpenedLog(
+                log,
+                HardState.INITIAL,
+                recovery,
+                LogTail.EMPTY,
+                LogTail.EMPTY,
+                null,
+                List.of(),
+                List.of(),
+                0,
+                starts.boot());
     }
 
     OpenedLog open() throws StorageException {
@@ -46,7 +68,7 @@ final class LogOpener {
                 entry -> {},
                 setup.disk().store()::scanChecked);
         // A group of one has no other member to recover from: a copy of its disk is all there is.
-        boolean copied = slots.copiedWhileRunning() && setup.genesis().members().size() > 1;
+        boolean copied = slots.copiedWhileRunning() && setup.voters() > 1;
         Recovery recovery = RecoveryDecision.judge(watermark, copied, contents.tail, contents.seen);
         HardState hardState = RecoveryDecision.later(
                 stored.hardState(), watermark == null ? HardState.INITIAL : watermark.hardState());

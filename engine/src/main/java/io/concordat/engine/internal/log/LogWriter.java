@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.log;
 
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
@@ -51,8 +52,10 @@ public final class LogWriter {
         void failed(long ioSeq, String reason);
     }
 
-    /** One write of one replica. */
-    private record Submission(RecordLog log, LogWrite write, Listener listener) {}
+    /** One write of one replica; {@code entered} is null unless it begins an epoch. */
+    private record Submission(RecordLog log, LogWrite write, Listener listener, @Nullable Entered entered) {}
+
+    private record Entered(EpochHistory history, boolean stateLost) {}
 
     private final Loop loop;
     private final Disk disk;
@@ -89,7 +92,7 @@ public final class LogWriter {
      */
     public void submit(RecordLog log, LogWrite write, Listener listener) {
         log.admit(write);
-        Submission submission = new Submission(log, write, listener);
+        Submission submission = new Submission(log, write, listener, null);
         if (write.deferrable()) {
             synchronized (gate) {
                 queue.add(submission);
@@ -97,6 +100,15 @@ public final class LogWriter {
         } else {
             wakeAfter(() -> queue.add(submission));
         }
+    }
+
+    /**
+     * Submits the write that begins the newest epoch of {@code history}, and resets the hard state. No other write of
+     * this log may follow before it is done.
+     */
+    public void enter(RecordLog log, EpochHistory history, List<RecordOp> ops, boolean stateLost, Listener listener) {
+        LogWrite write = log.admitEpoch(history, ops);
+        wakeAfter(() -> queue.add(new Submission(log, write, listener, new Entered(history, stateLost))));
     }
 
     /** Writes what was submitted, deferrable writes included. */
@@ -229,7 +241,10 @@ public final class LogWriter {
     private void begin() {
         Map<RecordLog, LogTail> ends = new LinkedHashMap<>();
         for (Submission s : drain) {
-            if (s.write().tail() != null) {
+            if (s.entered() != null) {
+                // A watermark of an earlier epoch says nothing about the end of this log.
+                ends.remove(s.log());
+            } else if (s.write().tail() != null) {
                 ends.put(s.log(), s.write().tail());
             }
         }
@@ -271,6 +286,17 @@ public final class LogWriter {
         Set<RecordLog> promising = new LinkedHashSet<>();
         for (Submission s : drain) {
             s.log().synced(s.write());
+            Entered entered = s.entered();
+            if (entered != null) {
+                EpochHistory history = entered.history();
+                s.log()
+                        .slots()
+                        .entered(
+                                history.epoch(),
+                                history.roster(),
+                                EpochRecords.firstPosition(history),
+                                entered.stateLost());
+            }
             stale.add(s.log());
             if (s.write().hardState() != null) {
                 promising.add(s.log());

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.log;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.engine.disk.Completion.Awaited;
@@ -36,7 +37,7 @@ public final class RecordLog {
     /** Beyond this many indexes one range tombstone costs less than point deletes. */
     private static final long POINT_DELETES = 64;
 
-    private final LogSetup setup;
+    private volatile LogSetup setup;
     private final int group;
     private final WatermarkSlots slots;
     private final OwnIncarnations starts;
@@ -64,6 +65,16 @@ public final class RecordLog {
      */
     public static OpenedLog open(LogSetup setup) throws StorageException {
         return new LogOpener(setup).open();
+    }
+
+    /**
+     * The log of a group that began after epoch 0 and has not entered an epoch on this disk. Writes nothing. A write of
+     * the hard state records that the group is new here, and so has lost nothing.
+     *
+     * @param fresh whether this node cannot have taken part in the group, even if its records are missing
+     */
+    public static OpenedLog unbegun(LogSetup setup, OwnIncarnations starts, boolean fresh) throws StorageException {
+        return new LogOpener(setup).unbegun(starts, fresh);
     }
 
     /**
@@ -168,6 +179,18 @@ public final class RecordLog {
         }
     }
 
+    /** As {@link #admit}, for the write that begins an epoch. Entries are read under the new history from now on. */
+    LogWrite admitEpoch(EpochHistory history, List<RecordOp> ops) {
+        setup = setup.in(history);
+        promisedTerm = 0;
+        return new LogWrite(++lastIoSeq, ops, HardState.INITIAL, EpochRecords.firstPosition(history));
+    }
+
+    /** The number of the next write; it continues over epochs. On the replica's loop. */
+    public long nextIoSeq() {
+        return lastIoSeq + 1;
+    }
+
     /** On the writer's loop: {@code write} and all before it are synced. */
     void synced(LogWrite write) {
         slots.advance(write.hardState(), write.tail());
@@ -249,9 +272,44 @@ public final class RecordLog {
      * The log that is to be opened, and its owner.
      *
      * @param incarnation a random number of this start, which reveals a rollback of the disk later; 0 for none
+     * @param context of the first entry, whose members are {@code genesis}
+     * @param history the epochs that the log has entered; null for a log that is in its first one
      */
     public record LogSetup(
-            Disk disk, GroupContext context, Membership genesis, int self, Limits limits, long incarnation) {
+            Disk disk,
+            GroupContext context,
+            Membership genesis,
+            int self,
+            Limits limits,
+            long incarnation,
+            @Nullable EpochHistory history) {
+        public LogSetup(
+                Disk disk, GroupContext context, Membership genesis, int self, Limits limits, long incarnation) {
+            this(disk, context, genesis, self, limits, incarnation, null);
+        }
+
+        /** Entries of earlier epochs were accepted under other limits, so none apply any more. */
+        public LogSetup in(EpochHistory epochs) {
+            return epochs.epoch() == 0
+                    ? this
+                    : new LogSetup(disk, context, genesis, self, EpochRecords.ANY_SIZE, incarnation, epochs);
+        }
+
+        long epoch() {
+            return history == null ? 0 : history.epoch();
+        }
+
+        /** What the entry at {@code index} was agreed under. */
+        GroupContext contextAt(long index) {
+            return history == null ? context : history.context(history.epochAt(index));
+        }
+
+        int voters() {
+            return history == null
+                    ? genesis.members().size()
+                    : history.roster().voters().size();
+        }
+
         public LogSetup(Disk disk, GroupContext context, Membership genesis, int self, Limits limits) {
             this(disk, context, genesis, self, limits, 0);
         }

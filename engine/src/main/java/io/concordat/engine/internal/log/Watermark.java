@@ -21,7 +21,7 @@ import java.util.List;
  * lost. Fills one slot of a {@link SlotFile}: magic u32, version u8, state lost and copied u8 (bits 0, 1), cluster 16,
  * group u32, node u32, sequence u64, boot counter u64, term u64, vote u32, last index u64, last term u64, last hash 32,
  * settled boot u64, number of own starts u8 and the incarnation u64 of each, file id u64, number of peers u8 and for
- * each node u32, boot counter u64, incarnation u64, signature 64, zeros, and CRC32C u32 in the last four bytes, over
+ * each node u32, boot counter u64, incarnation u64, signature 64, in version 2 the epoch u64, zeros, and CRC32C u32 in the last four bytes, over
  * the whole slot.
  *
  * @param sequence the later of two intact slots counts
@@ -31,6 +31,7 @@ import java.util.List;
  * @param fileId the slot file's {@link SlotFile#fileId} while the replica runs: a copy that was made meanwhile lacks
  *     what was promised after it. 0 after a clean stop, when the directory may be moved
  * @param peers the latest start that this replica has seen of each peer: reveals a peer whose disk was rolled back
+ * @param epoch to which hard state and tail belong. Terms begin at 0 in each, so the epoch is compared first
  */
 public record Watermark(
         Owner owner,
@@ -41,12 +42,17 @@ public record Watermark(
         boolean stateLost,
         boolean copied,
         long fileId,
-        List<PeerIncarnation> peers) {
+        List<PeerIncarnation> peers,
+        long epoch) {
     /** As many as fit a slot. In a larger group, a replica that restarts cannot detect the rollback of some peers. */
     static final int MAX_PEERS = 20;
 
     private static final int MAGIC = 0x434f4e57;
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
+
+    /** Written in epoch 0, which earlier releases must be able to read. */
+    private static final int WITHOUT_EPOCH = 1;
+
     private static final int CRC_AT = SlotFile.SLOT_BYTES - 4;
 
     public Watermark {
@@ -54,10 +60,31 @@ public record Watermark(
         Invariant.check(peers.size() <= MAX_PEERS, "more peers than a slot holds");
     }
 
+    /**
+     * What this says about a log in {@code logEpoch}. A log in an earlier epoch has lost a handover, and all promises
+     * after it. A log in a later one has stopped between its handover and the next watermark.
+     */
+    Watermark about(long logEpoch) {
+        boolean lost = epoch > logEpoch;
+        return epoch == logEpoch
+                ? this
+                : new Watermark(
+                        owner,
+                        sequence,
+                        starts,
+                        HardState.INITIAL,
+                        LogTail.EMPTY,
+                        stateLost || lost,
+                        copied && !lost,
+                        lost ? 0 : fileId,
+                        peers,
+                        logEpoch);
+    }
+
     Bytes encode() {
         ByteWriter out = new ByteWriter(SlotFile.SLOT_BYTES)
                 .u32(MAGIC)
-                .u8(VERSION)
+                .u8(epoch == 0 ? WITHOUT_EPOCH : VERSION)
                 .u8((stateLost ? 1 : 0) | (copied ? 2 : 0))
                 .raw(owner.cluster())
                 .u32(owner.group())
@@ -77,7 +104,8 @@ public record Watermark(
                 .u64(peer.start().boot())
                 .u64(peer.start().incarnation())
                 .raw(peer.start().signature()));
-        Bytes content = out.raw(Bytes.wrap(new byte[CRC_AT - out.size()])).toBytes();
+        Bytes content =
+                out.u64(epoch).raw(Bytes.wrap(new byte[CRC_AT - out.size()])).toBytes();
         return new ByteWriter(SlotFile.SLOT_BYTES)
                 .raw(content)
                 .u32(RecordFormat.crc(content))
@@ -87,7 +115,7 @@ public record Watermark(
     static Watermark decode(Bytes slot) throws MalformedException {
         ByteReader in = checked(slot);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && version != WITHOUT_EPOCH) {
             throw new MalformedException("watermark version " + version + ", this build reads " + VERSION);
         }
         int loss = in.u8();
@@ -109,7 +137,9 @@ public record Watermark(
             peers.add(new PeerIncarnation(
                     in.u32(), new SignedStart(in.u64(), in.u64(), in.raw(SignedStart.SIGNATURE_LENGTH))));
         }
-        return new Watermark(owner, sequence, starts, hardState, tail, (loss & 1) != 0, (loss & 2) != 0, fileId, peers);
+        long epoch = version == WITHOUT_EPOCH ? 0 : in.u64();
+        return new Watermark(
+                owner, sequence, starts, hardState, tail, (loss & 1) != 0, (loss & 2) != 0, fileId, peers, epoch);
     }
 
     private static List<Long> incarnations(ByteReader in) throws MalformedException {

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.log;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.Roster;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.Disk;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class WatermarkSlots {
     private final SlotFile file;
     private final Owner owner;
-    private final @Nullable Watermark found;
+    private @Nullable Watermark found;
+    private long epoch;
     private int nextSlot;
     private long sequence;
     private OwnIncarnations starts;
@@ -45,6 +47,7 @@ final class WatermarkSlots {
         this.nextSlot = 1 - newest;
         this.starts = found == null ? OwnIncarnations.NONE : found.starts();
         if (found != null) {
+            epoch = found.epoch();
             found.peers().forEach(peer -> peers.put(peer.node(), peer));
         }
     }
@@ -96,6 +99,20 @@ final class WatermarkSlots {
     @Nullable
     Watermark found() {
         return found;
+    }
+
+    /** The log is in {@code logEpoch}. Called before {@link #found}. */
+    void logIsIn(long logEpoch) {
+        epoch = logEpoch;
+        found = found == null ? null : found.about(logEpoch);
+    }
+
+    /** The log has entered an epoch, in which nothing is promised yet. Peers that have left make room for new ones. */
+    void entered(long next, Roster members, LogTail end, boolean loss) {
+        epoch = next;
+        start(starts, HardState.INITIAL, end, null, false);
+        stateLost(loss);
+        peers.keySet().removeIf(node -> members.member(node).isEmpty());
     }
 
     /** Begins a new incarnation. {@code lost}: the end that a short log once had, shown until the log has it again. */
@@ -187,7 +204,16 @@ final class WatermarkSlots {
         LogTail shown = missing == null ? tail : missing;
         long fileId = closed ? 0 : file.fileId();
         Watermark next = new Watermark(
-                owner, ++sequence, starts, hardState, shown, stateLost, copied, fileId, List.copyOf(peers.values()));
+                owner,
+                ++sequence,
+                starts,
+                hardState,
+                shown,
+                stateLost,
+                copied,
+                fileId,
+                List.copyOf(peers.values()),
+                epoch);
         try {
             file.write(nextSlot, next.encode());
         } catch (IOException e) {

@@ -8,7 +8,6 @@ import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.replica.Backpressure.ClientShare;
 import io.concordat.engine.internal.replica.PendingBundles.Arrival;
-import io.concordat.engine.internal.replica.ReplicaContext.EnrolledKeys;
 import io.concordat.engine.internal.replica.VerificationLane.SenderGuard;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
@@ -134,7 +133,7 @@ public final class Admission {
         Bundle bundle = Bundle.decode(frame.joinedPayload(), limits);
         ClientFrames.Refusal refusal = unacceptable(client, bundle);
         if (refusal != null) {
-            client.send(ClientFrames.refused(bundle, context.groupId(), refusal));
+            client.send(context.frames().refused(bundle, refusal));
             return;
         }
         Connection connection = connections.computeIfAbsent(client, this::open);
@@ -142,7 +141,7 @@ public final class Admission {
         if (saved && header.getUnlessSaved()) {
             ClientFrames.Refusal why =
                     new ClientFrames.Refusal(ErrorCode.SESSION_UNKNOWN, "the session is left to expire");
-            client.send(ClientFrames.refused(bundle, context.groupId(), why));
+            client.send(context.frames().refused(bundle, why));
             return;
         }
         if (saved && (bundle.kind() == Bundle.Kind.COMMANDS || bundle.kind() == Bundle.Kind.OPEN)) {
@@ -175,7 +174,7 @@ public final class Admission {
     /** Checks that need the header alone; null when it passes. */
     private ClientFrames.@Nullable Refusal unacceptable(ClientConnection client, Bundle bundle) {
         Effect.RoleChanged now = owner.role();
-        if (!now.role().leads() && !context.everyMember()) {
+        if (!context.votes() || (!now.role().leads() && !context.everyMember())) {
             return new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", now.leader(), true);
         }
         if (!bundle.cluster().equals(context.groupContext().cluster()) || bundle.group() != context.groupId()) {
@@ -214,7 +213,7 @@ public final class Admission {
         ClientFrames.Refusal why = signed
                 ? new ClientFrames.Refusal(ErrorCode.MALFORMED, "the payload is not what the header promises")
                 : new ClientFrames.Refusal(ErrorCode.BAD_SIGNATURE, "the client's signature is wrong");
-        client.send(ClientFrames.refused(bundle, context.groupId(), why));
+        client.send(context.frames().refused(bundle, why));
         if (connection.guard.bad(clock.monotonicNanos())) {
             client.close(ErrorCode.BAD_SIGNATURE + ": too many within a second");
         }
@@ -245,7 +244,7 @@ public final class Admission {
     }
 
     private void refuse(ClientConnection client, ClientWire.Query query, ClientFrames.Refusal why) {
-        client.send(ClientFrames.noAnswer(context.groupId(), query.getId(), why));
+        client.send(context.frames().noAnswer(query.getId(), why));
     }
 
     private void admin(ClientConnection client, ClientWire.AdminRequest asked) throws MalformedException {
@@ -257,7 +256,7 @@ public final class Admission {
                 ? new AdminRequest.Outcome.Refused(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's")
                 : now.role().leads() || anywhere ? null : new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "");
         if (no != null) {
-            client.send(ClientFrames.adminReply(context.groupId(), asked.getId(), now.leader(), no));
+            client.send(context.frames().adminReply(asked.getId(), now.leader(), no));
         } else {
             if (request instanceof AdminRequest.TakeSnapshot) {
                 saved = true;

@@ -3,9 +3,13 @@ package io.concordat.engine.internal.replica;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Handover;
 import io.concordat.config.Membership;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.execution.BundleResult;
+import io.concordat.engine.internal.execution.ChangeJudge;
+import io.concordat.engine.internal.execution.EpochEnd;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
@@ -21,18 +25,18 @@ import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.Invariant;
 import io.concordat.transport.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,20 +57,14 @@ final class Applier {
     private static final int STORED_RUNS = 4_096;
 
     private final ReplicaContext context;
-    private final int group;
+    private final ClientFrames frames;
     private final Loop loop;
     private final Clock clock;
     private final Routes routes;
     private final Listener listener;
     private final DueSnapshots snapshots;
     private final ExecutedRuns runs;
-    final LongAdder batches = new LongAdder();
-    final LongAdder commands = new LongAdder();
-    /** How long executing batches has taken since the start. */
-    final LongAdder applyNanos = new LongAdder();
-
-    /** Gets the nanoseconds that each batch took. */
-    volatile LongConsumer batchTimes = nanos -> {};
+    private final GroupCounters counters;
 
     final Pauses pauses;
     final StateHasher hasher;
@@ -82,6 +80,9 @@ final class Applier {
     private volatile SortedMap<String, Long> metrics;
     private volatile long applied;
     private volatile long stateBytes;
+    private volatile long clusterNanos;
+    private volatile boolean ended;
+    private volatile boolean left;
     private volatile boolean stopped;
 
     /** The replica; called on the applying loop, about snapshots also in the pool. */
@@ -89,6 +90,9 @@ final class Applier {
         Effect.RoleChanged role();
 
         void applied(long index, long nextDeadline, List<LogEntry> entries);
+
+        /** A change has ended the epoch. Comes before the call of {@link #applied} for its entry. */
+        void ended(Handover handover, Configuration next);
 
         /** A snapshot was taken or refused. */
         void snapshotEnded(Event event);
@@ -99,11 +103,11 @@ final class Applier {
     /** An executed command's reply, and the index of its batch. */
     record Executed(long index, CachedReply reply) {}
 
-    /** {@code restored}: the state from which execution continues, null for an empty one. It is not kept. */
-    Applier(ReplicaContext context, Loop loop, @Nullable LoadedSnapshot restored, Routes routes, Listener listener) {
+    Applier(ReplicaContext context, ReplicaStart start, Routes routes, Listener listener) {
+        this.counters = context.parts().counters;
         this.context = context;
-        this.group = context.groupId();
-        this.loop = loop;
+        this.frames = context.frames();
+        this.loop = context.parts().loop("apply");
         this.clock = context.clock();
         this.routes = routes;
         this.listener = listener;
@@ -118,18 +122,44 @@ final class Applier {
         this.runs = new ExecutedRuns(setup.protocol().proofs().certifies() ? STORED_RUNS : 0);
         List<Integer> peers = setup.genesis().members().stream()
                 .map(Membership.Member::node)
-                .filter(node -> node != context.self())
+                .filter(node -> node != context.self() && context.votes())
                 .toList();
         this.divergence = new DivergenceWatch(name, peers, context.everyMember(), context.conditions());
         this.samples =
                 new StructureSamples(clock, hasher, divergence.structure, () -> peers.isEmpty() ? null : freeze());
         this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(this::stop);
-        GroupMachine first = open(restored);
+        EndedState carried = start.carried();
+        GroupMachine first = carried == null ? open(start.restored()) : carry(carried);
         this.machine = first;
+        this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
         this.applied = first.appliedIndex();
         loop.schedule(REFRESH_NANOS, guarded(this::refresh));
+    }
+
+    /** The last entry that the state contains; only before {@link #start}. */
+    LogTail position() {
+        return snapshots.last();
+    }
+
+    /** The state of the start may be the last one of its epoch. */
+    void start() {
+        if (machine().end() != null) {
+            onLoop(this::noteEnd);
+        }
+    }
+
+    private GroupMachine carry(EndedState from) {
+        HostSetup setup = context.setup();
+        MachineSource machines = new MachineSource(context.group().machines(), calls, false);
+        GroupMachine opened = GroupMachine.continuing(
+                from.frozen(), context.groupContext(), setup.limits(), setup.settings(), machines);
+        opened.continueChangesOf(context.group().changes());
+        snapshots.carried(from, opened.changedByOpen());
+        opened.judgeChangesBy(
+                new ChangeJudge(context.history(), context.parts().node.verifier()));
+        return opened;
     }
 
     private GroupMachine open(@Nullable LoadedSnapshot from) {
@@ -139,6 +169,8 @@ final class Applier {
                 ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
                 : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);
         opened.publishChangesTo(context.group().changes());
+        opened.judgeChangesBy(
+                new ChangeJudge(context.history(), context.parts().node.verifier()));
         if (from != null) {
             snapshots.restored(from.manifest(), opened.changedByOpen());
             divergence.structure.restored(opened.appliedIndex());
@@ -166,15 +198,17 @@ final class Applier {
     void apply(List<LogEntry> entries) {
         Runnable all = guarded(() -> {
             long began = clock.monotonicNanos();
-            long ended = began;
-            for (LogEntry entry : entries) {
-                long before = ended;
-                applyOne(entry);
-                ended = clock.monotonicNanos();
-                batchTimes.accept(ended - before);
+            long finished = began;
+            int executed = 0;
+            // Entries after the end of the epoch are void, even if they are committed.
+            while (executed < entries.size() && machine().end() == null) {
+                long before = finished;
+                applyOne(entries.get(executed++));
+                finished = clock.monotonicNanos();
+                counters.batchTimes.accept(finished - before);
             }
-            applyNanos.add(ended - began);
-            listener.applied(machine().appliedIndex(), machine().knownDeadline(), entries);
+            counters.applyNanos.add(finished - began);
+            listener.applied(machine().appliedIndex(), machine().knownDeadline(), entries.subList(0, executed));
         });
         if (mayRunInline && few(entries)) {
             runInlineIf(() -> entries.stream().allMatch(e -> machine().isFast(e.batch())), all);
@@ -252,7 +286,9 @@ final class Applier {
     /** Answers {@code queries} from the state at {@code index} or later. */
     void read(long index, List<PendingReads.Read> queries) {
         Runnable all = guarded(() -> {
-            if (machine().appliedIndex() >= index) {
+            if (ended) {
+                queries.forEach(this::refuse);
+            } else if (machine().appliedIndex() >= index) {
                 queries.forEach(this::answer);
             } else {
                 reads.computeIfAbsent(index, i -> new ArrayList<>()).addAll(queries);
@@ -270,7 +306,7 @@ final class Applier {
      * was not reached within {@code waitNanos}, or when the user's machine fails.
      */
     void freezeAt(long index, long waitNanos, Consumer<@Nullable FrozenGroup> then) {
-        onLoop(() -> {
+        onLoopOr(() -> then.accept(null), () -> {
             long now = machine().appliedIndex();
             if (index == 0 || index == now) {
                 then.accept(freeze());
@@ -285,7 +321,7 @@ final class Applier {
 
     /** Hands {@code then} the reply to a command, or null when it is not stored here. */
     void recall(Bytes session, long number, Consumer<@Nullable Executed> then) {
-        onLoop(() -> {
+        onLoopOr(() -> then.accept(null), () -> {
             CachedReply reply = machine().reply(session, number);
             long index = runs.indexOf(session, number);
             then.accept(reply == null || index == 0 ? null : new Executed(index, reply));
@@ -305,17 +341,17 @@ final class Applier {
     private void applyOne(LogEntry entry) {
         Consumer<BundleResult> deliver = result -> {
             if (result.error() == null) {
-                commands.add(result.count());
+                counters.commands.add(result.count());
             }
             runs.executed(result, entry.index());
             if (result.kind() == Bundle.Kind.END) {
                 // Before the events of the batch, which grant the locks of these sessions to others.
-                routes.reportEnded(group, machine()::hasEnded);
+                routes.reportEnded(frames, machine()::hasEnded);
             }
             reply(result, entry.index());
         };
         Applied done = machine().apply(entry, query -> routes.of(SessionKey.of(query)) != null, deliver);
-        batches.increment();
+        counters.batches.increment();
         done.results().forEach(deliver);
         if (sendsEvents()) {
             done.events().forEach(this::send);
@@ -329,6 +365,8 @@ final class Applier {
     private void passed(long index) {
         applied = index;
         stateBytes = machine().stateBytes();
+        clusterNanos = machine().effectiveNanos();
+        noteEnd();
         while (!reads.isEmpty() && reads.firstKey() <= applied) {
             reads.pollFirstEntry().getValue().forEach(this::answer);
         }
@@ -339,20 +377,58 @@ final class Applier {
         }
     }
 
+    /** The next epoch may write at once, so no read that this one has confirmed is answered from here on. */
+    private void noteEnd() {
+        EpochEnd end = machine().end();
+        if (end != null && !ended) {
+            ended = true;
+            refuseReads();
+            listener.ended(
+                    end.handover(
+                            context.groupContext(), snapshots.last(), machine().effectiveNanos()),
+                    end.next());
+        }
+    }
+
+    private void refuseReads() {
+        reads.values().forEach(queries -> queries.forEach(this::refuse));
+        reads.clear();
+    }
+
+    private void refuse(PendingReads.Read query) {
+        query.answer(noAnswer(query, ErrorCode.NOT_LEADER, "the configuration is changing"));
+    }
+
+    /**
+     * Stops once everything handed over before is executed. With {@code keepsState}, that must have ended the epoch,
+     * and {@code then} gets the state; otherwise null.
+     */
+    void leave(boolean keepsState, Consumer<@Nullable EndedState> then) {
+        onLoop(() -> {
+            Invariant.check(ended || !keepsState, "the certified last entry has not ended the epoch here");
+            EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
+            refuseReads();
+            freezes.values().forEach(waiting -> waiting.forEach(each -> each.accept(null)));
+            freezes.clear();
+            left = true;
+            machine = null;
+            stop();
+            then.accept(state);
+        });
+    }
+
     private void reply(BundleResult result, long index) {
         Routes.Route route = routes.of(new SessionKey(result.session(), result.clientKey()));
         if (route == null) {
             return;
         }
         for (BundleResult part : result.parts(mostReplyBytes())) {
-            route.connection()
-                    .send(ClientFrames.replies(
-                            group, part, index, listener.role().leader()));
+            route.connection().send(frames.replies(part, index, listener.role().leader()));
         }
         if (sendsEvents() && result.error() == null && route.greet()) {
             // A reconnected client may have missed events that were sent over its old connection.
             for (SessionEvents events : machine().unacknowledgedEvents(result.session())) {
-                route.connection().send(ClientFrames.events(group, events));
+                route.connection().send(frames.events(events));
             }
         }
     }
@@ -369,7 +445,7 @@ final class Applier {
     private void send(SessionEvents events) {
         Routes.Route route = routes.of(new SessionKey(events.session(), events.clientKey()));
         if (route != null) {
-            route.connection().send(ClientFrames.events(group, events));
+            route.connection().send(frames.events(events));
         }
     }
 
@@ -383,7 +459,7 @@ final class Applier {
         try {
             Bytes answer = machine().query(query.query());
             reply = answer.length() <= mostReplyBytes()
-                    ? ClientFrames.answer(group, query.id(), machine().appliedIndex(), answer)
+                    ? frames.answer(query.id(), machine().appliedIndex(), answer)
                     : noAnswer(
                             query,
                             ErrorCode.REPLY_DROPPED,
@@ -398,11 +474,16 @@ final class Applier {
     }
 
     private Frame noAnswer(PendingReads.Read query, ErrorCode code, String why) {
-        return ClientFrames.noAnswer(group, query.id(), new ClientFrames.Refusal(code, why));
+        return frames.noAnswer(query.id(), new ClientFrames.Refusal(code, why));
     }
 
     private void onLoop(Runnable task) {
         loop.execute(guarded(task));
+    }
+
+    /** For requests of other threads, which may still reach a replica that has left its epoch. */
+    private void onLoopOr(Runnable afterLeaving, Runnable task) {
+        loop.execute(() -> (left ? afterLeaving : guarded(task)).run());
     }
 
     private Runnable guarded(Runnable task) {
@@ -444,6 +525,16 @@ final class Applier {
     /** Writes the rest of the current snapshot without pauses. */
     void hurrySnapshot() {
         snapshots.writer.hurry();
+    }
+
+    /** Whether a change has ended the epoch. */
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Of the last executed batch. */
+    long clusterNanos() {
+        return clusterNanos;
     }
 
     /** The last index executed. */

@@ -6,8 +6,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Budget;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongConsumer;
 
 /**
  * Bounds what a group holds for clients. A refused client gets a time for its retry: when half of the bytes that are
@@ -26,12 +24,7 @@ final class Backpressure {
     private final Budget reads;
     private final Budget proofs = new Budget(OPEN_PROOFS);
     private final Map<Bytes, ClientShare> shares = new LinkedHashMap<>(); // under itself
-    final LongAdder busy = new LongAdder();
-    final LongAdder expired = new LongAdder();
-    final LongAdder requests = new LongAdder();
-    final LongAdder requestNanos = new LongAdder();
-    /** Gets the nanoseconds from admission to execution of each request. */
-    volatile LongConsumer requestTimes = nanos -> {};
+    private final GroupCounters counters;
 
     private long answered;
     private long windowBegan;
@@ -68,7 +61,8 @@ final class Backpressure {
         }
     }
 
-    Backpressure(Limits limits) {
+    Backpressure(Limits limits, GroupCounters counters) {
+        this.counters = counters;
         this.pending = new Budget(limits.pendingBytes());
         this.receiving = new Budget(limits.receivingBytes());
         this.reads = new Budget(limits.pendingReads());
@@ -103,9 +97,9 @@ final class Backpressure {
     /** {@code nanos}: from admission to execution. */
     void answered(long bytes, long nanos) {
         answered += bytes;
-        requests.increment();
-        requestNanos.add(nanos);
-        requestTimes.accept(nanos);
+        counters.requests.increment();
+        counters.requestNanos.add(nanos);
+        counters.requestTimes.accept(nanos);
     }
 
     void tick(long now) {
@@ -122,13 +116,13 @@ final class Backpressure {
 
     /** Counts and describes a request for which there is no room. */
     ClientFrames.Refusal busy(String why) {
-        busy.increment();
+        counters.busy.increment();
         return new ClientFrames.Refusal(ErrorCode.BUSY, why, 0, true, retryMillis);
     }
 
     /** Counts and describes requests whose clients no longer wait for an answer. */
     ClientFrames.Refusal late(int requests) {
-        expired.add(requests);
+        counters.expired.add(requests);
         return new ClientFrames.Refusal(
                 ErrorCode.BUSY, "its client no longer waits for the answer", 0, true, retryMillis);
     }

@@ -250,6 +250,20 @@ final class Batcher {
         pending.routes().closed(connection);
     }
 
+    /** A leader proposes one more batch, with which the others learn at once that the last one is committed. */
+    void spreadCommit() {
+        if (leads() && !context.everyMember() && intake.taken()) {
+            progress.proposed(replica.step(
+                    new Event.Proposed(++lastProposal, context.clock().wallMillis(), List.of())));
+        }
+    }
+
+    /** As {@link #stop}. Sessions that wait only for events must ask again too, because their routes end here. */
+    void leave(ClientFrames.Refusal why) {
+        pending.leadsNoMore(0);
+        stop(why);
+    }
+
     /** The replica stops; the outcome of everything pending is unknown. */
     void stop(ClientFrames.Refusal why) {
         queue.drain();

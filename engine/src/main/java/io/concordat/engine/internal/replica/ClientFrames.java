@@ -19,17 +19,31 @@ import io.concordat.transport.wire.ClientWire.QueryReply;
 import io.concordat.transport.wire.ClientWire.Replies;
 import java.util.List;
 
-/** The frames a node sends to clients. */
+/** The frames that one group sends to clients in one epoch. Thread-safe. */
 final class ClientFrames {
-    private ClientFrames() {}
+    private final int group;
+    private final long epoch;
+    private volatile long refusingIn;
+
+    ClientFrames(int group, long epoch) {
+        this.group = group;
+        this.epoch = epoch;
+        this.refusingIn = epoch;
+    }
+
+    /** Refusals name the epoch in which to try again. Results still name the one that has executed them. */
+    void leftFor(long next) {
+        refusingIn = next;
+    }
 
     /** {@code leader}: 0 while unknown. */
-    static Frame replies(int group, BundleResult result, long index, int leader) {
+    Frame replies(BundleResult result, long index, int leader) {
         Replies.Builder header = header(result.session(), result.kind())
                 .setFirstNumber(result.firstNumber())
                 .setCount(result.count())
                 .setLeader(leader)
-                .setIndex(index);
+                .setIndex(index)
+                .setEpoch(epoch);
         ErrorCode error = result.error();
         if (error != null) {
             header.setError(error.name()).setMessage(result.message());
@@ -54,7 +68,7 @@ final class ClientFrames {
         }
     }
 
-    static Frame refused(Bundle bundle, int group, Refusal why) {
+    Frame refused(Bundle bundle, Refusal why) {
         Replies header = header(bundle.session(), bundle.kind())
                 .setFirstNumber(bundle.firstNumber())
                 .setCount(bundle.count())
@@ -63,40 +77,48 @@ final class ClientFrames {
                 .setLeader(why.leader())
                 .setNothingHappened(why.nothingHappened())
                 .setRetryAfterMillis(why.retryAfterMillis())
+                .setEpoch(refusingIn)
                 .build();
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
     /** For a session that may wait for events: only a leader sends them, and this node does not lead any longer. */
-    static Frame notLeader(Bytes session, int group, int leader) {
+    Frame notLeader(Bytes session, int leader) {
         Replies header = header(session, Bundle.Kind.KEEP_ALIVE)
                 .setError(ErrorCode.NOT_LEADER.name())
                 .setLeader(leader)
                 .setNothingHappened(true)
+                .setEpoch(refusingIn)
                 .build();
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
-    static Frame sessionEnded(Bytes session, int group) {
+    Frame sessionEnded(Bytes session) {
         Replies header = header(session, Bundle.Kind.KEEP_ALIVE)
                 .setError(ErrorCode.SESSION_UNKNOWN.name())
                 .setMessage("the session has ended")
+                .setEpoch(epoch)
                 .build();
         return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
     }
 
-    static Frame answer(int group, long id, long index, Bytes answer) {
-        QueryReply header = QueryReply.newBuilder().setId(id).setIndex(index).build();
+    Frame answer(long id, long index, Bytes answer) {
+        QueryReply header = QueryReply.newBuilder()
+                .setId(id)
+                .setIndex(index)
+                .setEpoch(epoch)
+                .build();
         return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), answer);
     }
 
-    static Frame noAnswer(int group, long id, Refusal why) {
+    Frame noAnswer(long id, Refusal why) {
         QueryReply header = QueryReply.newBuilder()
                 .setId(id)
                 .setError(why.error().name())
                 .setMessage(why.message())
                 .setLeader(why.leader())
                 .setRetryAfterMillis(why.retryAfterMillis())
+                .setEpoch(refusingIn)
                 .build();
         return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), Bytes.EMPTY);
     }
@@ -110,8 +132,8 @@ final class ClientFrames {
         };
     }
 
-    static Frame adminReply(int group, long id, int leader, AdminRequest.Outcome outcome) {
-        AdminReply.Builder header = AdminReply.newBuilder().setId(id);
+    Frame adminReply(long id, int leader, AdminRequest.Outcome outcome) {
+        AdminReply.Builder header = AdminReply.newBuilder().setId(id).setEpoch(refusingIn);
         if (outcome instanceof AdminRequest.Outcome.Leads leads) {
             header.setLeader(leads.leader()).setTerm(leads.term());
         } else if (outcome instanceof AdminRequest.Outcome.SnapshotTaken taken) {
@@ -124,7 +146,7 @@ final class ClientFrames {
         return Frame.of(Frame.Kind.ADMIN_REPLY, group, bytes(header.build()), Bytes.EMPTY);
     }
 
-    static Frame events(int group, SessionEvents events) {
+    Frame events(SessionEvents events) {
         List<Bytes> list = events.events();
         ByteWriter payload =
                 new ByteWriter(list.stream().mapToInt(e -> 4 + e.length()).sum());
@@ -133,6 +155,7 @@ final class ClientFrames {
                 .setSession(wrap(events.session()))
                 .setFirstNumber(events.firstNumber())
                 .setCount(list.size())
+                .setEpoch(epoch)
                 .build();
         return Frame.of(Frame.Kind.EVENTS, group, bytes(header), payload.toBytes());
     }

@@ -13,14 +13,24 @@ import io.concordat.engine.internal.snapshot.SnapshotWriter;
 import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.runtime.HostRuntime.Loop;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a snapshot where one is due or requested, unless the previous one is still being written. Confined to the
  * applying loop.
  */
 final class DueSnapshots {
+    private static final long BASE_AGAIN_NANOS = 1_000_000_000;
+
     private final SnapshotSchedule schedule;
+    private final Loop loop;
+    private final long epochBoundary;
+
+    /** The base of this epoch until it is written. No later snapshot is taken before, or the log could lose it. */
+    private volatile @Nullable EndedState base;
+
     final SnapshotWriter writer;
     private final Membership genesis;
     private final boolean used;
@@ -46,10 +56,48 @@ final class DueSnapshots {
                 context.readLoop(),
                 setup.runtime().clock(),
                 setup.settings(),
-                ended);
+                this::written);
+        this.loop = context.parts().loop("apply");
+        this.epochBoundary = context.boundary().index();
         this.genesis = setup.genesis().withoutClients();
         this.used = setup.protocol().compacts();
         this.ended = ended;
+    }
+
+    /** The protocol does not hear of the base: its log begins there anyway. In the pool. */
+    private void written(Event outcome) {
+        if (outcome instanceof Event.SnapshotReady ready && ready.mark().index() == epochBoundary) {
+            base = null;
+        } else if (base != null) {
+            loop.schedule(BASE_AGAIN_NANOS, this::writeBase);
+        } else {
+            ended.accept(outcome);
+        }
+    }
+
+    /** The epoch continues from {@code state}, which becomes its base. */
+    void carried(EndedState state, boolean changedByOpen) {
+        outdated = changedByOpen;
+        last = state.last();
+        base = state;
+        loop.execute(this::writeBase);
+    }
+
+    private void writeBase() {
+        EndedState state = base;
+        if (state != null) {
+            ownStructure = state.frozen().own() != null;
+            writer.take(state.frozen().guardedBy(views.calls()), state.metadata());
+        }
+    }
+
+    /** The last entry that the state contains. */
+    LogTail last() {
+        return last;
+    }
+
+    private boolean ready(boolean urgent) {
+        return base == null && writer.ready(urgent);
     }
 
     private void refuse(String reason) {
@@ -60,11 +108,14 @@ final class DueSnapshots {
     void executed(LogEntry entry, GroupMachine machine) {
         writer.overwritten(machine.takeOverwrittenBytes());
         last = new LogTail(entry.term(), entry.index(), entry.hash());
+        if (machine.end() != null) {
+            return; // the next epoch writes this state as its base
+        }
         boolean due = schedule.executed(entry) || (outdated && entry.index() % stride == 0);
         boolean requested = entry.index() == requestedAt;
-        if (requested && !writer.ready(true)) {
+        if (requested && !ready(true)) {
             refuse("the previous snapshot is still being written, or none can be");
-        } else if (requested || (due && used && writer.ready(false))) {
+        } else if (requested || (due && used && ready(false))) {
             take(machine);
         }
     }
@@ -84,10 +135,14 @@ final class DueSnapshots {
             refuse("the protocol makes no use of snapshots");
         } else if (writer.hasStopped()) {
             refuse("the node is stopping");
-        } else if (last.index() == 0) {
+        } else if (last.index() <= epochBoundary) {
             refuse("nothing has been executed yet");
-        } else if (writer.ready(true)) {
+        } else if (machine.end() != null) {
+            refuse("the configuration is changing");
+        } else if (ready(true)) {
             take(machine);
+        } else if (writer.ready(true)) {
+            refuse("the state at the last change of the configuration could not be written yet");
         } else {
             return false;
         }
@@ -111,11 +166,13 @@ final class DueSnapshots {
     }
 
     void breakOff() {
+        base = null;
         writer.breakOff();
     }
 
     /** Any thread. */
     void stop() {
+        base = null;
         writer.stop();
         views.stop();
     }

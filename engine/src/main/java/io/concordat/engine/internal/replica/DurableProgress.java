@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.protocol.LogWrite;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.Invariant;
@@ -22,6 +23,7 @@ final class DurableProgress {
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private long appended;
     private long applying;
+    private LogTail handed;
     private long submitted;
     private long synced;
 
@@ -31,10 +33,11 @@ final class DurableProgress {
     private record Waiting(long ioSeq, Runnable then) {}
 
     /** {@code executesAhead}: appended entries are committed, and may be executed before they are durable here. */
-    DurableProgress(long appended, long applied, boolean executesAhead) {
+    DurableProgress(long appended, LogTail applied, boolean executesAhead) {
         this.executesAhead = executesAhead;
         this.appended = appended;
-        this.applying = applied;
+        this.applying = applied.index();
+        this.handed = applied;
     }
 
     void submitted(LogWrite write) {
@@ -64,7 +67,7 @@ final class DurableProgress {
     }
 
     /** Whether the log has a new beginning from this write on; the entries before it are in a snapshot. */
-    private static boolean movesStart(RecordOp op) {
+    static boolean movesStart(RecordOp op) {
         return op instanceof RecordOp.Put put && put.key().kind() == RecordKind.SNAPSHOT_MARK;
     }
 
@@ -117,8 +120,20 @@ final class DurableProgress {
         return durable;
     }
 
-    /** The state is replaced by that of a snapshot at {@code index}. */
-    void swapped(long index) {
+    /** Runs {@code then} once everything that was submitted so far is synced. */
+    void afterAll(Runnable then) {
+        after(submitted, then);
+    }
+
+    /** The last entry that was handed to the state machine. */
+    LogTail handed() {
+        return handed;
+    }
+
+    /** The state is replaced by that of a snapshot at {@code position}. */
+    void swapped(LogTail position) {
+        long index = position.index();
+        handed = position;
         Invariant.check(index > applying, "a snapshot at %d replaces a state at %d", index, applying);
         applying = index;
         Invariant.check(index <= durable(), "a snapshot at %d is swapped in, durable is %d", index, durable());
@@ -129,6 +144,7 @@ final class DurableProgress {
         for (LogEntry entry : entries) {
             Invariant.check(entry.index() == applying + 1, "entry %d executed after %d", entry.index(), applying);
             applying = entry.index();
+            handed = new LogTail(entry.term(), entry.index(), entry.hash());
         }
         long safe = executesAhead ? appended : durable();
         Invariant.check(applying <= safe, "entry %d executed, durable is %d", applying, safe);

@@ -1,34 +1,35 @@
 package io.concordat.engine.internal.replica;
 
-import io.concordat.config.Membership.Member;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.log.Watermark.OwnIncarnations;
 import io.concordat.engine.internal.log.Watermark.PeerIncarnation;
-import io.concordat.protocol.Protocol;
-import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerHello.SignedStart;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Which incarnation of each peer this node is connected to. Nodes store each other's latest signed start, so that a
  * node whose disk was rolled back gets its own newer start from a peer. Thread-safe.
  */
 public final class PeerIncarnations {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerIncarnations.class);
 
     private final HostSetup setup;
     private final SignedStart own;
     private final OwnIncarnations stored;
     private final ConcurrentMap<Integer, PeerHello> current = new ConcurrentHashMap<>();
     private final ConcurrentMap<Integer, SignedStart> latest = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Integer, PeerHello> connected = new ConcurrentSkipListMap<>();
+    private volatile @Nullable EpochHistory history;
     private final AtomicBoolean reported = new AtomicBoolean();
     private final AtomicLong newestAtPeers = new AtomicLong();
 
@@ -47,6 +48,41 @@ public final class PeerIncarnations {
         latest.merge(node, start, (a, b) -> a.boot() >= b.boot() ? a : b);
     }
 
+    /** Starts are signed by the keys of this history from now on. */
+    void follow(EpochHistory newest) {
+        history = newest;
+    }
+
+    /** A start may be older than the rotation of its key. */
+    private boolean signedBy(int node, SignedStart start) {
+        Set<Bytes> keys = new LinkedHashSet<>();
+        EpochHistory known = history;
+        for (long epoch = known == null ? -1 : known.epoch(); known != null && epoch >= 0; epoch--) {
+            known.roster(epoch).member(node).ifPresent(member -> keys.add(member.key()));
+        }
+        setup.genesis().member(node).ifPresent(member -> keys.add(member.publicKey()));
+        return keys.stream().anyMatch(key -> start.signedBy(setup.verifier(), key, setup.cluster(), node));
+    }
+
+    OwnIncarnations starts() {
+        return stored;
+    }
+
+    /** The nodes with a connection, ascending. */
+    List<Integer> connected() {
+        return List.copyOf(connected.keySet());
+    }
+
+    /** Null without a connection. */
+    @Nullable
+    PeerHello connection(int node) {
+        return connected.get(node);
+    }
+
+    public void disconnected(int node) {
+        connected.remove(node);
+    }
+
     long incarnation() {
         return own.incarnation();
     }
@@ -58,12 +94,8 @@ public final class PeerIncarnations {
     /** Takes note of a new connection. Returns the peer's start for the disk, or null if the peer did not sign it. */
     public @Nullable PeerIncarnation met(int node, PeerHello theirs) {
         current.put(node, theirs);
-        boolean signed = setup.genesis()
-                .member(node)
-                .map(Member::publicKey)
-                .filter(key -> theirs.start().signedBy(setup.verifier(), key, setup.cluster(), node))
-                .isPresent();
-        if (!signed) {
+        connected.put(node, theirs);
+        if (!signedBy(node, theirs.start())) {
             return null;
         }
         keep(node, theirs.start());
@@ -75,8 +107,7 @@ public final class PeerIncarnations {
      * a peer invents must not silence this replica. Once per start, because one recovery covers every witness.
      */
     public @Nullable String rolledBack(int node, SignedStart seen) {
-        if (!stored.lacks(seen.boot(), seen.incarnation())
-                || !seen.signedBy(setup.verifier(), setup.signer().publicKey(), setup.cluster(), setup.self())) {
+        if (!stored.lacks(seen.boot(), seen.incarnation()) || !signedBy(setup.self(), seen)) {
             return null;
         }
         newestAtPeers.accumulateAndGet(seen.boot(), Math::max);
@@ -91,7 +122,7 @@ public final class PeerIncarnations {
      * The loss has been recovered: this start raises no further suspicion, whichever earlier starts peers have stored.
      * Returns the highest of them, 0 for none.
      */
-    private long recovered() {
+    long recovered() {
         reported.set(true);
         return newestAtPeers.get();
     }
@@ -100,79 +131,5 @@ public final class PeerIncarnations {
     long incarnationOf(int node) {
         PeerHello hello = current.get(node);
         return hello == null ? 0 : hello.incarnation();
-    }
-
-    /**
-     * Whether a replica has lost promises that it made. The disk stores a loss, so that a restart does not hide it, and
-     * the operator is warned, because a second loss may be one too many. Confined to the replica's loop.
-     */
-    static final class StateLossMonitor {
-        private final ReplicaContext context;
-        private final Protocol protocol;
-        private boolean lost;
-
-        /** Begins with a loss that the log or the protocol has detected at the start. */
-        StateLossMonitor(ReplicaContext context, Protocol protocol) {
-            this.context = context;
-            this.protocol = protocol;
-            if (protocol.status().stateLost() && !(context.opened().recovery() instanceof Recovery.StateLoss)) {
-                suspected();
-            }
-            settle();
-        }
-
-        /** Stores a loss on disk. A rollback is stored before the protocol learns of it. */
-        void suspected() {
-            context.writer().stateLost(context.opened().log());
-        }
-
-        /** The protocol has taken the suspicion, or has stopped. */
-        void settle() {
-            if (!lost && !whole()) {
-                begin();
-            }
-        }
-
-        /** The protocol has detected the loss from a message. */
-        void noticed() {
-            if (!lost) {
-                suspected();
-                begin();
-            }
-        }
-
-        /** After each step. */
-        void stepped() {
-            if (lost && whole()) {
-                lost = false;
-                context.writer()
-                        .recovered(
-                                context.opened().log(), context.incarnations().recovered());
-                LOG.info(
-                        "group {}: this replica has recovered its state and takes part again",
-                        context.group().name());
-            }
-        }
-
-        private void begin() {
-            lost = true;
-            if (context.setup().genesis().members().size() == 1) {
-                LOG.error(
-                        "group {}: its only member lost its disk state ({}), and has no other to recover from. Mount"
-                                + " its volume, restore a backup, or create a new group",
-                        context.group().name(),
-                        protocol.status().recovery());
-                return;
-            }
-            LOG.warn(
-                    "group {}: this replica lost its disk state ({}). It does not count towards the quorum until the"
-                            + " other members have confirmed its recovery. Avoid taking another disk offline",
-                    context.group().name(),
-                    protocol.status().recovery());
-        }
-
-        private boolean whole() {
-            return protocol.status().recovery().isEmpty();
-        }
     }
 }

@@ -1,18 +1,22 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.replica.ReplicaContext.EnrolledKeys;
+import io.concordat.engine.internal.epoch.EpochCodec;
+import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.replica.VerificationLane.SenderGuard;
 import io.concordat.engine.internal.replica.VerificationLane.SerialExecutor;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
-import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.MpscQueue;
 import io.concordat.transport.Frame;
@@ -33,28 +37,30 @@ import org.slf4j.LoggerFactory;
 /**
  * One group's messages from and to its peers.
  *
- * <p>Received frames are verified off the loop, in order per peer and lane.
+ * <p>Received frames are verified off the loop, in order per peer and lane. Those of a protocol reach only the replica
+ * of their epoch; those of the engine arrive in any epoch.
  *
  * <p>Sent messages wait in two queues per peer and lane: free ones leave at once, held ones after the write they depend
  * on is synced. Order is kept within a queue only, so that a heartbeat never waits for a sync. Messages are signed on
  * the connection's I/O thread, or in the pool under backlog; held ones are signed while the disk is still busy.
  */
-public final class PeerTraffic {
+final class PeerTraffic {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTraffic.class);
 
-    private final ReplicaContext context;
-    private final EnrolledKeys keys;
-    private final MessageSink taker;
+    private final NodeParts node;
+    private final HostSetup setup;
     private final Executor pool;
-
-    private final Envelope.Opener gate;
+    private final Envelope.Opener engineOpener;
     private final long laneBytes;
+    private final EarlyFrames early = new EarlyFrames();
+    private volatile EpochHistory known;
+    private volatile @Nullable Gate gate;
+    private volatile EngineSink engine = (sender, epoch, message, taken) -> taken.run();
     private final ConcurrentMap<Integer, VerificationLane> lanes = new ConcurrentHashMap<>();
     private final ConcurrentMap<Integer, SenderGuard> guards = new ConcurrentHashMap<>();
     private final TreeMap<Integer, Long> byzantineReports = new TreeMap<>(); // the loop's
     private final TreeMap<Integer, Long> drops = new TreeMap<>(); // the loop's
 
-    private final @Nullable Signer signer;
     private final TreeMap<Integer, SendQueue> queues = new TreeMap<>(); // the loop's
     private final List<SendQueue> allQueues = new CopyOnWriteArrayList<>();
     private volatile long durable;
@@ -65,69 +71,143 @@ public final class PeerTraffic {
         void take(int sender, Message message, Runnable taken);
     }
 
-    PeerTraffic(ReplicaContext context, EnrolledKeys keys, Relevance relevance, MessageSink taker) {
-        this.context = context;
-        this.keys = keys;
-        this.taker = taker;
-        this.pool = context.pool();
-        HostSetup setup = context.setup();
-        SignatureContext signatureContext = new SignatureContext(
-                context.groupContext(),
-                keys.cachingVerifier(),
-                keys::memberKey,
-                keys::maySend,
+    /** As {@link MessageSink}; {@code epoch} is the one that the envelope names. */
+    interface EngineSink {
+        void take(int sender, long epoch, Message message, Runnable taken);
+    }
+
+    /** The way in and out for the replica of one epoch. */
+    record Gate(
+            GroupContext context,
+            EnrolledKeys keys,
+            Envelope.Opener opener,
+            @Nullable Signer signer,
+            MessageSink sink) {}
+
+    PeerTraffic(NodeParts node, EpochHistory known) {
+        this.node = node;
+        this.setup = node.setup();
+        this.known = known;
+        this.pool = setup.runtime().pool();
+        this.engineOpener = new Envelope.Opener(
                 setup.signing(),
-                setup.genesis(),
-                setup.settings());
-        this.gate = new Envelope.Opener(
-                setup.signing(),
-                keys.verifier(),
-                new SnapshotCodec(setup.protocol().codec(signatureContext)),
+                node.verifier(),
+                new SnapshotCodec(new EpochCodec()),
                 setup.limits(),
-                relevance);
+                Relevance.OF_EVERYTHING);
         this.laneBytes =
                 Math.max(setup.limits().peerWindowBytes(), 2L * setup.limits().peerFrameBytes());
-        this.signer = setup.signing() ? context.counters().counting(setup.signer()) : null;
+    }
+
+    void engineMessagesTo(EngineSink sink) {
+        engine = sink;
+    }
+
+    /** The newest history of the group. Its keys sign the messages of the engine. */
+    void know(EpochHistory newest) {
+        known = newest;
+    }
+
+    /** A replica begins, and gets the frames that have waited for its epoch. */
+    void open(Gate next) {
+        gate = next;
+        for (EarlyFrames.Held held : early.open(next.context().epoch())) {
+            lane(held.node(), held.lane()).after(() -> open(held.node(), held.lane(), held.frame(), () -> {}));
+        }
+    }
+
+    /** The replica leaves its epoch. Its unsent messages are dropped: the records that they rest on will be deleted. */
+    void close() {
+        gate = null;
     }
 
     /** On an I/O thread. */
-    public void received(int node, Lane lane, Frame frame, Flow flow) {
-        if (keys.memberKey(node) == null || guard(node).cutOff(context.clock().monotonicNanos())) {
-            context.setup().facts().refused(node, "cut off or not enrolled");
+    void received(int sender, Lane lane, Frame frame, Flow flow) {
+        if (guard(sender).cutOff(node.now())
+                || (!node.changes() && !setup.genesis().contains(sender))) {
+            setup.facts().refused(sender, "cut off or not enrolled");
             return;
         }
-        VerificationLane checks = lanes.computeIfAbsent(
-                key(node, lane), k -> new VerificationLane(pool, context.clock(), new Budget(laneBytes), laneBytes));
+        VerificationLane checks = lane(sender, lane);
         int bytes = frame.length();
-        checks.submit(bytes, flow, () -> open(node, frame, () -> checks.settled(bytes)));
+        checks.submit(bytes, flow, () -> open(sender, lane, frame, () -> checks.settled(bytes)));
     }
 
-    private void open(int node, Frame frame, Runnable settled) {
+    private VerificationLane lane(int sender, Lane lane) {
+        return lanes.computeIfAbsent(
+                key(sender, lane),
+                k -> new VerificationLane(pool, setup.runtime().clock(), new Budget(laneBytes), laneBytes));
+    }
+
+    /** Returns whether a sink has taken the message. */
+    private boolean deliver(int sender, Lane lane, Frame frame, Runnable settled)
+            throws MalformedException, BadSignatureException {
+        Envelope envelope = Envelope.parse(frame);
+        if (envelope.kind() >= (node.changes() ? EpochMessage.FIRST_KIND : SnapshotCodec.FIRST_KIND)) {
+            return deliverToEngine(sender, envelope, settled);
+        }
+        Gate now = gate;
+        if (now == null || now.context().epoch() != envelope.epoch()) {
+            if (early.hold(envelope.epoch(), new EarlyFrames.Held(sender, lane, frame))) {
+                return false;
+            }
+            now = gate;
+        }
+        Bytes key = now == null ? null : now.keys().memberKey(sender);
+        Message message =
+                now == null || key == null ? null : now.opener().open(envelope, from(sender, now.context()), key);
+        if (now != null && message != null) {
+            now.sink().take(sender, message, settled);
+        }
+        return message != null;
+    }
+
+    /**
+     * Only the keys of the newest epoch are trusted, so a signed message counts only if it names that epoch. A node
+     * that is unknown here may only exchange certificates: it may have joined in an epoch that this one has missed.
+     */
+    private boolean deliverToEngine(int sender, Envelope envelope, Runnable settled)
+            throws MalformedException, BadSignatureException {
+        EpochHistory history = known;
+        Bytes key = history.memberAround(history.epoch(), sender)
+                .map(ClusterMember::key)
+                .orElse(null);
+        if (envelope.signed() && (key == null || envelope.epoch() != history.epoch())) {
+            return false;
+        }
+        Message message = engineOpener.open(
+                envelope, from(sender, history.context(envelope.epoch())), key == null ? Bytes.EMPTY : key);
+        boolean forAnyNode = message instanceof EpochMessage.Known || message instanceof EpochMessage.Epochs;
+        if (message == null
+                || (key == null && !forAnyNode)
+                || (message.signed() && envelope.epoch() != history.epoch())) {
+            return false;
+        }
+        engine.take(sender, envelope.epoch(), message, settled);
+        return true;
+    }
+
+    private Envelope.Route from(int sender, GroupContext context) {
+        PeerIncarnations incarnations = node.incarnations();
+        return new Envelope.Route(
+                context, sender, incarnations.incarnationOf(sender), setup.self(), incarnations.incarnation());
+    }
+
+    private void open(int node, Lane lane, Frame frame, Runnable settled) {
         boolean handedOver = false;
         try {
-            PeerIncarnations incarnations = context.incarnations();
-            Envelope.Route route = new Envelope.Route(
-                    context.groupContext(),
-                    node,
-                    incarnations.incarnationOf(node),
-                    context.self(),
-                    incarnations.incarnation());
-            Message message = gate.open(frame, route, keys.memberKey(node));
-            if (message != null) {
-                taker.take(node, message, settled);
-                handedOver = true;
-            }
+            handedOver = deliver(node, lane, frame, settled);
         } catch (MalformedException e) {
-            context.setup().facts().refused(node, "malformed");
+            setup.facts().refused(node, "malformed");
             if (guard(node).notable()) {
                 LOG.warn("node {} sent a malformed message, which no correct node sends: {}", node, e.getMessage());
             }
         } catch (BadSignatureException e) {
-            context.setup().facts().refused(node, "bad signature");
+            setup.facts().refused(node, "bad signature");
             if (guard(node).notable()) {
                 LOG.warn("node {} sent a message with a wrong signature: {}", node, e.getMessage());
             }
-            if (guard(node).bad(context.clock().monotonicNanos())) {
+            if (guard(node).bad(this.node.now())) {
                 LOG.warn("node {} is cut off after too many bad signatures, the last: {}", node, e.getMessage());
             }
         } finally {
@@ -147,7 +227,7 @@ public final class PeerTraffic {
 
     /** Logs evidence against a member: the first time, the second, fourth, eighth and so on. On the loop. */
     void byzantine(Effect.ReportByzantine effect) {
-        context.counters().byzantineReports.increment();
+        node.counters().byzantineReports.increment();
         long count = byzantineReports.merge(effect.member(), 1L, Long::sum);
         if (Long.bitCount(count) == 1) {
             LOG.error(
@@ -166,18 +246,36 @@ public final class PeerTraffic {
         }
     }
 
-    /** Sends {@code message} once write {@code afterSeq} is synced. On the loop. */
-    void send(int to, Message message, long afterSeq) {
-        long receiver = context.incarnations().incarnationOf(to);
+    /** Sends a message of the replica behind {@code from}, once write {@code afterSeq} is synced. On the loop. */
+    void send(Gate from, int to, Message message, long afterSeq) {
+        send(new Outgoing(to, message, afterSeq, from), from.context(), from.signer());
+    }
+
+    /** Sends a message of the engine. On the loop. */
+    void send(int to, Message message) {
+        EpochHistory history = known;
+        boolean signs = message.signed() && setup.signing();
+        Signer signer = signs ? node.signer(history, history.epoch()) : null;
+        if (!signs || signer != null) {
+            send(new Outgoing(to, message, 0, null), history.context(history.epoch()), signer);
+        }
+    }
+
+    /** {@code gate} is null for a message of the engine. */
+    private record Outgoing(int to, Message message, long afterSeq, @Nullable Gate gate) {}
+
+    private void send(Outgoing out, GroupContext context, @Nullable Signer signer) {
+        long receiver = node.incarnations().incarnationOf(out.to());
         if (receiver == 0 || stopped) {
             // Never connected. Protocols retransmit.
             return;
         }
-        Envelope.Route route = new Envelope.Route(
-                context.groupContext(), context.self(), context.incarnations().incarnation(), to, receiver);
-        Lane lane = message.lane();
+        Envelope.Route route =
+                new Envelope.Route(context, setup.self(), node.incarnations().incarnation(), out.to(), receiver);
+        Message message = out.message();
         Signer by = message.signed() ? signer : null;
-        queue(to, lane, afterSeq > durable).add(afterSeq, () -> Envelope.seal(route, message, by), by != null);
+        queue(out.to(), message.lane(), out.afterSeq() > durable)
+                .add(out, () -> Envelope.seal(route, message, by), by != null);
     }
 
     private SendQueue queue(int to, Lane lane, boolean held) {
@@ -210,19 +308,18 @@ public final class PeerTraffic {
         private final MpscQueue<Sealed> queue = new MpscQueue<>();
         private final AtomicInteger pumping = new AtomicInteger();
 
-        private record Sealed(long afterSeq, Frame frame) {}
+        private record Sealed(long afterSeq, @Nullable Gate gate, Frame frame) {}
 
         /** The I/O thread has to be woken for the frame anyway: signed there, it costs no second wake-up. */
         SendQueue(int to, Lane lane) {
             this.to = to;
             this.lane = lane;
-            this.signing =
-                    new SerialExecutor(task -> context.setup().transport().prepare(to, lane, pool, task), pool);
+            this.signing = new SerialExecutor(task -> setup.transport().prepare(to, lane, pool, task), pool);
         }
 
-        void add(long afterSeq, Supplier<Frame> seal, boolean signed) {
+        void add(Outgoing out, Supplier<Frame> seal, boolean signed) {
             Runnable task = () -> {
-                queue.offer(new Sealed(afterSeq, seal.get()));
+                queue.offer(new Sealed(out.afterSeq(), out.gate(), seal.get()));
                 pump();
             };
             if (signed) {
@@ -242,8 +339,8 @@ public final class PeerTraffic {
                 Sealed head = queue.peek();
                 while (head != null && (stopped || head.afterSeq <= durable)) {
                     queue.poll();
-                    if (!stopped) {
-                        context.setup().transport().send(to, lane, head.frame);
+                    if (!stopped && (head.gate == null || head.gate.equals(gate))) {
+                        setup.transport().send(to, lane, head.frame);
                     }
                     head = queue.peek();
                 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Bundles that are admitted and not yet executed, by session, and the connections that wait. Confined to the loop. */
 final class PendingBundles {
-    private final int group;
+    private final ClientFrames frames;
     private final Limits limits;
     private final Routes routes;
     private final Backpressure backpressure;
@@ -69,8 +69,8 @@ final class PendingBundles {
         private long bytes;
     }
 
-    PendingBundles(int group, Limits limits, Backpressure backpressure) {
-        this.group = group;
+    PendingBundles(ClientFrames frames, Limits limits, Backpressure backpressure) {
+        this.frames = frames;
         this.limits = limits;
         this.routes = new Routes(limits);
         this.backpressure = backpressure;
@@ -135,7 +135,7 @@ final class PendingBundles {
     private @Nullable Entry refuse(Arrival arrival, SessionKey key, ClientFrames.Refusal why) {
         refuseFrom(key, arrival.bundle());
         giveBack(arrival);
-        arrival.from().send(ClientFrames.refused(arrival.bundle(), group, why));
+        arrival.from().send(frames.refused(arrival.bundle(), why));
         return null;
     }
 
@@ -228,7 +228,7 @@ final class PendingBundles {
                 if (entry.bundle.kind().asks()) {
                     routes.remove(key, entry.asked);
                 }
-                entry.asked.send(ClientFrames.refused(entry.bundle, group, why));
+                entry.asked.send(frames.refused(entry.bundle, why));
             }
         }
     }
@@ -260,7 +260,7 @@ final class PendingBundles {
     void leadsNoMore(int leader) {
         routes.leave((session, connection) -> {
             if (!sessions.containsKey(session)) {
-                connection.send(ClientFrames.notLeader(session.session(), group, leader));
+                connection.send(frames.notLeader(session.session(), leader));
             }
         });
     }
@@ -360,10 +360,10 @@ final class PendingBundles {
         }
 
         /** Tells the clients of sessions that have ended, which would notice it only with their next request. */
-        void reportEnded(int group, Predicate<Bytes> ended) {
+        void reportEnded(ClientFrames frames, Predicate<Bytes> ended) {
             bySession.forEach((key, route) -> {
                 if (ended.test(key.session())) {
-                    route.connection.send(ClientFrames.sessionEnded(key.session(), group));
+                    route.connection.send(frames.sessionEnded(key.session()));
                 }
             });
         }

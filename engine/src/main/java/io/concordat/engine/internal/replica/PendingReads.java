@@ -19,7 +19,7 @@ final class PendingReads {
     /** Open at a time; more would only make each round smaller. */
     private static final int ROUNDS = 2;
 
-    private final int group;
+    private final ClientFrames frames;
     private final Backpressure backpressure;
     private final TreeMap<Long, List<Read>> rounds = new TreeMap<>();
     private List<Read> queue = new ArrayList<>();
@@ -39,8 +39,8 @@ final class PendingReads {
         }
     }
 
-    PendingReads(int group, Backpressure backpressure) {
-        this.group = group;
+    PendingReads(ClientFrames frames, Backpressure backpressure) {
+        this.frames = frames;
         this.backpressure = backpressure;
     }
 
@@ -95,7 +95,7 @@ final class PendingReads {
 
     private void answer(List<Read> queries, ClientFrames.Refusal why) {
         for (Read query : queries) {
-            query.answer(ClientFrames.noAnswer(group, query.id(), why));
+            query.answer(frames.noAnswer(query.id(), why));
         }
     }
 }

@@ -13,8 +13,6 @@ final class Readiness {
     private static final long BEHIND_NANOS = 3_000_000_000L;
     /** Lower than {@link #BEHIND_NANOS}, so that readiness does not alternate under a steady load. */
     private static final long CAUGHT_UP_NANOS = 1_000_000_000L;
-    /** The first entry holds the configuration and no command. */
-    private static final long FIRST_ENTRY = 1;
 
     /** A goal that was set from outdated reports is reached quickly, so the remaining distance counts too. */
     private static final long FEW_BATCHES = 64;
@@ -22,12 +20,15 @@ final class Readiness {
     private static final long NO_GOAL = -1;
 
     private final Conditions conditions;
+    private final long firstEntry;
     private boolean behind = true;
     private long goal = NO_GOAL;
     private long goalAt;
     private volatile int leader;
 
-    Readiness(Conditions conditions) {
+    /** {@code firstEntry} of the epoch holds the configuration and no command. */
+    Readiness(Conditions conditions, long firstEntry) {
+        this.firstEntry = firstEntry;
         this.conditions = conditions;
     }
 
@@ -46,7 +47,7 @@ final class Readiness {
                 goal = NO_GOAL;
             }
         } else {
-            measureLag(protocol.catchUpIndex(), Math.max(FIRST_ENTRY, applied), now);
+            measureLag(protocol.catchUpIndex(), Math.max(firstEntry, applied), now);
             conditions.clear(Condition.NO_QUORUM);
         }
         // Conditions are cleared last: between two of them the replica must not appear ready.

@@ -1,16 +1,19 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
+import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Handover;
+import io.concordat.crypto.Envelope;
+import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.epoch.Learner;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
-import io.concordat.engine.internal.log.Watermark.PeerIncarnation;
-import io.concordat.engine.internal.replica.PeerIncarnations.StateLossMonitor;
 import io.concordat.engine.internal.replica.PendingBundles.Arrival;
-import io.concordat.engine.internal.replica.ReplicaContext.EnrolledKeys;
-import io.concordat.engine.internal.replica.ReplicaContext.OpenedGroup;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
@@ -18,39 +21,48 @@ import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
+import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
+import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of one group. Its loop takes events, steps the protocol and carries out the effects. Public methods are
- * for any thread; everything else is confined to the loop.
+ * One member of one group, for one epoch. Its loop takes events, steps the protocol and carries out the effects. Methods
+ * are for any thread unless they are private or say otherwise.
  */
-public final class Replica extends ReplicaLoop {
+final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
     private static final long TICK_NANOS = 10_000_000;
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int MAX_ADMIN_REQUESTS = 16;
+
+    /** A bundle may be among the entries that another member has executed, so its outcome is unknown. */
+    private static final ClientFrames.Refusal CHANGING =
+            new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "the configuration is changing", 0, false);
+
     private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
 
-    private final ReplicaContext context;
+    final ReplicaContext context;
+    final Applier applier;
+    private final Listener listener;
     private final Clock clock;
     private final Protocol protocol;
     private final Effects effects = new Effects();
@@ -61,23 +73,28 @@ public final class Replica extends ReplicaLoop {
 
     private final StateLossMonitor stateLoss;
     private final DurableProgress progress;
-    private final Applier applier;
     private final ApplyGate gate;
     private final Backpressure backpressure;
     private final ReplicaSnapshots snapshots;
     private final PendingReads reads;
     private final Batcher batcher;
     private final PeerTraffic peers;
+    private final PeerTraffic.Gate traffic;
     private final Admission clients;
     private final ProofService proofs;
     private final StatusReporter reporter;
     private final Readiness readiness;
-    private final CompletableFuture<Void> replayed = new CompletableFuture<>();
+
     private volatile Effect.RoleChanged role;
     /** As of the last tick or change of role. */
     private volatile Protocol.Status status;
 
-    private final CopyOnWriteArrayList<Runnable> roleListeners = new CopyOnWriteArrayList<>();
+    /** Up to this entry the epoch is known to go on. Its first entry never ends it. */
+    private long continuing;
+
+    private boolean ended;
+    private boolean replayed;
+    private boolean left;
     private volatile long tickDue;
     private boolean answered;
     private boolean diskFull;
@@ -86,91 +103,167 @@ public final class Replica extends ReplicaLoop {
     private long lastAdminRequest;
     private long secondsLedBlocked;
 
-    /** Starts the protocol; {@link #start} starts the clock. The loaded state in {@code group} must not be kept. */
-    public Replica(ReplicaContext context, OpenedGroup group) {
-        super(context.setup().runtime().newLoop("group-" + context.group().name()));
+    /** Called on the loop, in the middle of an input. */
+    interface Listener {
+        /** The entries that the log held at the start are executed. */
+        void replayed();
+
+        /** See {@link ReplicaContext#settles}. */
+        void settled();
+
+        /** The last entry of the epoch is executed and synced. */
+        void ended(Handover handover, Configuration next);
+
+        /** See {@link Protocol#keepLogAfter}. */
+        long neededAfter();
+    }
+
+    /** Starts the protocol; {@link #start} starts the clock. */
+    Replica(ReplicaContext context, ReplicaStart start, Listener listener) {
+        super(context.parts().loop);
+        HostSetup setup = context.setup();
         this.context = context;
+        this.listener = listener;
         this.clock = context.clock();
-        Loop applyLoop =
-                context.setup().runtime().newLoop("apply-" + context.group().name());
-        this.protocol = context.setup().protocol().start(protocolStart(context, group));
+        this.protocol = context.votes()
+                ? setup.protocol().start(protocolStart(context, start))
+                : new Learner(
+                        protocolStart(context, start),
+                        context.history(),
+                        setup.protocol().proofs(),
+                        context.parts().node.verifier());
         this.now = clock.monotonicNanos();
         this.status = protocol.status();
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
         this.stateLoss = new StateLossMonitor(context, protocol);
-        this.backpressure = new Backpressure(context.limits());
-        PendingBundles pending = new PendingBundles(context.groupId(), context.limits(), backpressure);
-        this.reads = new PendingReads(context.groupId(), backpressure);
-        this.applier = new Applier(context, applyLoop, group.restored(), pending.routes(), new FromApplier());
+        this.backpressure = new Backpressure(context.limits(), context.parts().counters);
+        PendingBundles pending = new PendingBundles(context.frames(), context.limits(), backpressure);
+        this.reads = new PendingReads(context.frames(), backpressure);
+        this.applier = new Applier(context, start, pending.routes(), new FromApplier());
+        this.continuing = Math.max(applier.applied(), context.boundary().index() + 1);
         this.gate = new ApplyGate(context, applier);
         this.progress = new DurableProgress(
                 context.opened().tail().index(),
-                applier.applied(),
-                !context.setup().protocol().promises().logsPrecedeCommitment());
+                applier.position(),
+                !setup.protocol().promises().logsPrecedeCommitment());
         this.batcher = new Batcher(context, protocol, pending, progress, this);
         this.proofs = new ProofService(context, applier);
-        EnrolledKeys keys = new EnrolledKeys(
-                context.setup().genesis(),
-                context.opened().configurations(),
-                context.counters().counting(context.setup().verifier()));
-        this.peers = new PeerTraffic(
-                context,
-                keys,
-                protocol.relevance(),
-                (from, message, taken) -> postHere(() -> received(from, message, taken)));
+        EnrolledKeys keys =
+                new EnrolledKeys(setup.genesis(), context.parts().node.verifier());
+        this.peers = context.parts().peers;
+        this.traffic = traffic(keys);
         this.snapshots = new ReplicaSnapshots(
-                context, applier, progress, this, (to, message) -> post(() -> peers.send(to, message, 0)));
+                context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
         this.clients = new Admission(context, keys, backpressure, new FromClients());
-        this.readiness = new Readiness(context.conditions());
+        this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1);
         refreshStatus();
-        context.conditions().onReadinessChange(() -> roleListeners.forEach(Runnable::run));
     }
 
-    private static ProtocolStart protocolStart(ReplicaContext context, OpenedGroup group) {
+    private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start) {
         OpenedLog log = context.opened();
-        LoadedSnapshot state = group.restored();
+        LoadedSnapshot state = start.restored();
+        long boundary = context.boundary().index();
+        boolean first = context.history().epoch() == 0;
         return new ProtocolStart(
                 context.self(),
                 context.groupContext(),
                 log.hardState(),
                 log.recovery(),
                 log.boundary(),
-                state == null ? null : state.manifest().mark(),
+                // The base has no proof of this epoch, and no member needs it from the protocol.
+                state == null || state.manifest().index() == boundary
+                        ? null
+                        : state.manifest().mark(),
                 log.tail(),
                 log.terms(),
-                log.configurations(),
+                first
+                        ? log.configurations()
+                        : List.of(new ConfigurationAt(
+                                log.boundary().index(),
+                                context.setup().genesis().withoutClients())),
                 log.lastProposedNanos(),
                 context.incarnations().incarnation(),
-                1,
-                context.setup().settings(),
+                log.log().nextIoSeq(),
+                first
+                        ? context.setup().settings()
+                        : ProtocolStart.ofEpoch(context.setup().settings(), boundary + 1, start.firstLeader()),
                 context.limits(),
                 context.setup().runtime().random().split(),
                 context.counters().counting(context.setup().signer()),
-                group.ownMessages());
+                start.ownMessages());
     }
 
-    /** Begins to tick. */
-    public void start() {
+    private PeerTraffic.Gate traffic(EnrolledKeys keys) {
+        HostSetup setup = context.setup();
+        ProtocolFactory.SignatureContext signatures = new ProtocolFactory.SignatureContext(
+                context.groupContext(),
+                keys.cachingVerifier(),
+                keys::memberKey,
+                keys::maySend,
+                setup.signing(),
+                setup.genesis(),
+                setup.settings());
+        return new PeerTraffic.Gate(
+                context.groupContext(),
+                keys,
+                new Envelope.Opener(
+                        setup.signing(),
+                        keys.verifier(),
+                        setup.protocol().codec(signatures),
+                        setup.limits(),
+                        protocol.relevance()),
+                setup.signing() ? context.counters().counting(setup.signer()) : null,
+                (from, message, taken) -> postHere(
+                        () -> {
+                            taken.run();
+                            step(new Event.Received(from, message));
+                        },
+                        taken));
+    }
+
+    /** Begins to take messages and to tick. */
+    void start() {
         if (applier.applied() >= context.opened().tail().index()) {
-            replayed.complete(null);
+            replayed = true;
+            listener.replayed();
         }
+        if (context.history().epoch() > 0 && settled()) {
+            post(listener::settled);
+        }
+        peers.open(traffic);
+        applier.start();
         tickDue = clock.monotonicNanos() + TICK_NANOS;
         loop.schedule(TICK_NANOS, this::tick);
         loop.schedule(SECOND_NANOS, () -> post(this::eachSecond));
     }
 
-    public PeerTraffic peers() {
-        return peers;
-    }
-
-    public Admission clients() {
+    Admission clients() {
         return clients;
     }
 
-    /** Completed once the entries that the log held at the start are executed. */
-    public CompletableFuture<Void> replayed() {
-        return replayed;
+    /** See {@link ReplicaContext#settles}. */
+    boolean settled() {
+        return context.settles(applier.applied());
+    }
+
+    /** Whether promises of this node may be missing. On the loop. */
+    boolean stateLost() {
+        return stateLoss.promisesMissing();
+    }
+
+    /** The last entry that was handed to the state machine. On the loop. */
+    LogTail handed() {
+        return progress.handed();
+    }
+
+    /** See {@link ReplicaSnapshots#holdsEarlierEpochs}. On the loop. */
+    boolean holdsEarlierEpochs() {
+        return snapshots.holdsEarlierEpochs();
+    }
+
+    CatchUpServer.Served served() {
+        return new CatchUpServer.Served(context, applier.applied(), role.term(), readiness.leader());
     }
 
     @Override
@@ -178,32 +271,17 @@ public final class Replica extends ReplicaLoop {
         return role;
     }
 
-    /**
-     * Calls {@code listener} after each change of role, term, leader or readiness, until the result is closed. It must
-     * not block.
-     */
-    public AutoCloseable onRoleChange(Runnable listener) {
-        roleListeners.add(listener);
-        return () -> roleListeners.remove(listener);
-    }
-
-    /** The listeners get nanoseconds: of each request from admission to execution, and of executing each batch. */
-    public synchronized void onLatency(LongConsumer requests, LongConsumer batches) {
-        backpressure.requestTimes = backpressure.requestTimes.andThen(requests);
-        applier.batchTimes = applier.batchTimes.andThen(batches);
-    }
-
-    public Conditions conditions() {
+    private Conditions conditions() {
         return context.conditions();
     }
 
     /** The leader with which the group can commit, 0 for none. */
-    public int servingLeader() {
+    int servingLeader() {
         return readiness.leader();
     }
 
     /** Free space has fallen below the reserve, or there is room again. */
-    public void diskSpace(boolean full) {
+    void diskSpace(boolean full) {
         post(() -> {
             diskFull = full;
             batcher.diskSpace(full);
@@ -212,7 +290,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     /** The answer to a status request, without the state hash. */
-    public StatusReply metrics() {
+    StatusReply metrics() {
         return reporter.metrics();
     }
 
@@ -227,22 +305,70 @@ public final class Replica extends ReplicaLoop {
     }
 
     /** A peer has stored a later incarnation of this node than the disk holds: the disk was rolled back. */
-    public void rolledBack(String reason) {
-        post(() -> {
-            stateLoss.suspected();
-            step(new Event.RollbackSuspected(reason));
-            stateLoss.settle();
-        });
+    void rolledBackLater(String reason) {
+        post(() -> rolledBack(reason));
     }
 
-    /** Stores the incarnation of a connected peer, so that this node can later prove a rollback of the peer's disk. */
-    public void peerStarted(PeerIncarnation peer) {
-        context.writer().peerStarted(context.opened().log(), peer);
+    /** As {@link #rolledBackLater}, on the loop. */
+    void rolledBack(String reason) {
+        stateLoss.suspected();
+        step(new Event.RollbackSuspected(reason));
+        stateLoss.settle();
+    }
+
+    void connected(int node, Transport.PeerHello theirs) {
+        if (context.setup().genesis().contains(node)) {
+            stepLater(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
+        }
+    }
+
+    void disconnected(int node, boolean reset) {
+        if (context.setup().genesis().contains(node)) {
+            stepLater(new Event.PeerUnreachable(node, reset));
+        }
+    }
+
+    /** A message of the engine whose envelope names {@code epoch}. A transfer may have a source in a later one. */
+    void fromEngine(int sender, long epoch, Message message) {
+        boolean ours =
+                epoch == context.groupContext().epoch() || !context.parts().node.changes();
+        if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
+            post(() -> piece.accept(sender, snapshots));
+        } else if (message instanceof EpochMessage && ours && !context.votes()) {
+            stepLater(new Event.Received(sender, message));
+        }
+    }
+
+    /** Proposes a bundle that this member has signed, like one of a client. */
+    void submit(Bundle bundle) {
+        Budget held = new Budget(Long.MAX_VALUE);
+        held.add(bundle.encoded().length());
+        post(() -> batcher.bundle(
+                new Arrival(new OwnConnection(bundle.clientKey()), bundle, held, Arrival.NEVER, () -> {}), now));
+    }
+
+    /**
+     * Ends this replica, because the certificate of a later epoch exists. On the loop.
+     *
+     * @param tail proved entries up to the end of the epoch, of which some may have been handed over already
+     * @param then see {@link Applier#leave}
+     */
+    void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
+        stopped = true;
+        left = true;
+        peers.close();
+        snapshots.stop();
+        gate.release();
+        context.frames().leftFor(epoch);
+        batcher.leave(CHANGING);
+        refuseRequests(CHANGING);
+        applier.apply(
+                tail.stream().filter(entry -> entry.index() > handed().index()).toList());
+        applier.leave(keepsState, then);
     }
 
     /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
-    public void stop(ErrorCode code, String reason, Runnable then) {
-        peers.stop();
+    void stop(ErrorCode code, String reason, Runnable then) {
         postAlways(() -> {
             stopped = true;
             if (!answered) {
@@ -250,17 +376,24 @@ public final class Replica extends ReplicaLoop {
                 applier.stop();
                 ClientFrames.Refusal unknown = new ClientFrames.Refusal(code, reason, 0, false);
                 batcher.stop(unknown);
-                while (!adminRequests.isEmpty()) {
-                    adminRequests.pollFirstEntry().getValue().accept(new AdminRequest.Outcome.Refused(code, reason));
-                }
-                reads.refuseAll(unknown);
+                refuseRequests(unknown);
             }
             then.run();
         });
     }
 
+    private void refuseRequests(ClientFrames.Refusal why) {
+        while (!adminRequests.isEmpty()) {
+            adminRequests
+                    .pollFirstEntry()
+                    .getValue()
+                    .accept(new AdminRequest.Outcome.Refused(why.error(), why.message()));
+        }
+        reads.refuseAll(why);
+    }
+
     /** Transfers leadership away from this replica. {@code then} runs once another one leads or the transfer failed. */
-    public void transferLeadership(Runnable then) {
+    void transferLeadership(Runnable then) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         CompletableFuture<Void> unused = over.thenRun(then);
         postAlways(() -> {
@@ -297,7 +430,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     private void eachSecond() {
-        applier.divergence.round((to, own) -> peers.send(to, own.toMessage(), 0));
+        applier.divergence.round((to, own) -> peers.send(traffic, to, own.toMessage(), 0));
         if (!applier.blocking.executionBlocked()) {
             secondsLedBlocked = 0;
         } else if (role.role().leads() && ++secondsLedBlocked > 1 && Long.bitCount(secondsLedBlocked) == 1) {
@@ -312,6 +445,7 @@ public final class Replica extends ReplicaLoop {
             long due = tickDue;
             post(() -> {
                 applier.pauses.since(due);
+                protocol.keepLogAfter(listener.neededAfter());
                 step(new Event.Tick());
                 context.writer().flush();
                 gate.releaseIfRoom();
@@ -346,17 +480,8 @@ public final class Replica extends ReplicaLoop {
         for (Effect effect : effects.list()) {
             effect.accept(handler);
         }
-        stateLoss.stepped();
+        stateLoss.stepped(continuing);
         return lastWrite;
-    }
-
-    private void received(int sender, Message message, Runnable taken) {
-        taken.run();
-        if (message instanceof SnapshotMessage piece) {
-            piece.accept(sender, snapshots);
-        } else {
-            step(new Event.Received(sender, message));
-        }
     }
 
     /** Batches and read rounds grow with the load. */
@@ -394,14 +519,10 @@ public final class Replica extends ReplicaLoop {
             try {
                 stepLater(query.on(context.opened().log()));
             } catch (StorageException | RuntimeException e) {
-                stopNode("the log cannot be read: " + e.getMessage());
+                // After a handover, void entries no longer fit the chain.
+                post(() -> context.fail("the log cannot be read: " + e.getMessage()));
             }
         });
-    }
-
-    private void stopNode(String reason) {
-        peers.stop();
-        context.fail(reason);
     }
 
     private interface LogQuery {
@@ -416,12 +537,12 @@ public final class Replica extends ReplicaLoop {
             lastWrite = write.ioSeq();
             progress.submitted(write);
             snapshots.submitted(write);
-            context.writer().submit(context.opened().log(), write, written);
+            context.writer().submit(context.opened().log(), snapshots.completed(write), written);
         }
 
         @Override
         public void on(Effect.Send effect) {
-            peers.send(effect.to(), effect.message(), effect.afterSeq());
+            peers.send(traffic, effect.to(), effect.message(), effect.afterSeq());
         }
 
         @Override
@@ -474,7 +595,7 @@ public final class Replica extends ReplicaLoop {
             Effect.RoleChanged before = role;
             role = change;
             refreshStatus();
-            roleListeners.forEach(Runnable::run);
+            context.parts().roleChanged();
             if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
                 stateLoss.noticed();
             }
@@ -542,7 +663,7 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void on(Effect.Fatal effect) {
-            stopNode(effect.reason());
+            context.fail(effect.reason());
         }
     }
 
@@ -576,11 +697,32 @@ public final class Replica extends ReplicaLoop {
         public void applied(long index, long nextDeadline, List<LogEntry> entries) {
 
             postHere(() -> {
-                batcher.applied(index, nextDeadline, entries);
+                boolean settles = !context.settles(continuing) && context.settles(index);
+                continuing = ended ? continuing : index;
+                // A change is in force only when the new voters have committed an entry, so an empty one is due.
+                batcher.applied(index, context.settles(index) ? nextDeadline : 0, entries);
                 step(new Event.Applied(index));
-                if (!replayed.isDone() && index >= context.opened().tail().index()) {
+                if (!replayed && index >= context.opened().tail().index()) {
+                    replayed = true;
                     refreshStatus();
-                    replayed.complete(null);
+                    listener.replayed();
+                }
+                if (settles) {
+                    listener.settled();
+                }
+            });
+        }
+
+        @Override
+        public void ended(Handover handover, Configuration next) {
+            postHere(() -> {
+                ended = true;
+                batcher.spreadCommit();
+                context.writer().flush();
+                if (progress.durable() >= handover.index()) {
+                    listener.ended(handover, next);
+                } else {
+                    progress.afterAll(() -> listener.ended(handover, next));
                 }
             });
         }
@@ -589,13 +731,13 @@ public final class Replica extends ReplicaLoop {
         @Override
         public void snapshotEnded(Event event) {
             stepLater(event);
-            if (event instanceof Event.SnapshotReady ready && !context.everyMember()) {
+            if (event instanceof Event.SnapshotReady ready && !context.everyMember() && context.votes()) {
                 SnapshotMessage taken = new SnapshotMessage.Taken(
                         ready.mark().index(), ready.mark().id().root());
                 int self = context.self();
                 post(() -> ready.mark().membership().members().stream()
                         .filter(m -> m.node() != self)
-                        .forEach(m -> peers.send(m.node(), taken, 0)));
+                        .forEach(m -> peers.send(traffic, m.node(), taken, 0)));
             }
         }
 
@@ -618,12 +760,21 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void bundle(Arrival arrival) {
-            postHere(() -> batcher.bundle(arrival, now));
+            postHere(() -> batcher.bundle(arrival, now), () -> {
+                arrival.taken().run();
+                if (left) {
+                    arrival.from().send(context.frames().refused(arrival.bundle(), CHANGING));
+                }
+            });
         }
 
         @Override
         public void query(PendingReads.Read query) {
-            postHere(() -> reads.add(query));
+            postHere(() -> reads.add(query), () -> {
+                if (left) {
+                    query.answer(context.frames().noAnswer(query.id(), CHANGING));
+                }
+            });
         }
 
         @Override
@@ -639,14 +790,17 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void admin(ClientConnection from, long id, AdminRequest asked) {
-            postHere(() -> request(asked, outcome -> {
+            Consumer<AdminRequest.Outcome> answer = outcome -> {
                 LOG.info(
                         "group {}: an administrator asked for {}: {}",
                         context.group().name(),
                         asked,
                         outcome);
-                from.send(ClientFrames.adminReply(context.group().id(), id, role.leader(), outcome));
-            }));
+                from.send(context.frames().adminReply(id, role.leader(), outcome));
+            };
+            postHere(
+                    () -> request(asked, answer),
+                    () -> answer.accept(new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "")));
         }
 
         @Override

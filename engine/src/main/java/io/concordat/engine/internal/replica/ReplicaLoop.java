@@ -44,7 +44,18 @@ abstract class ReplicaLoop {
 
     /** As {@link #post}, by a thread that holds no lock: it does the work itself when the loop is idle. */
     final void postHere(Runnable input) {
-        inputs.offer(() -> guarded(input));
+        postHere(input, () -> {});
+    }
+
+    /** As above; {@code afterStop} runs instead if the loop has stopped, and must not throw. */
+    final void postHere(Runnable input, Runnable afterStop) {
+        inputs.offer(() -> {
+            if (stopped) {
+                afterStop.run();
+            } else {
+                guarded(input);
+            }
+        });
         if (!woken.get() && woken.compareAndSet(false, true)) {
             loop.executeHereWhenIdle(this::drain);
         }

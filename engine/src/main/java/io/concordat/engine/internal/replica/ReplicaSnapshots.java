@@ -2,8 +2,8 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
-import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.engine.internal.snapshot.SnapshotServer;
@@ -12,23 +12,19 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.Invariant;
-import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Installs, serves and removes a replica's snapshots, as the protocol asks for it. Confined to the loop. */
 final class ReplicaSnapshots implements SnapshotMessage.Visitor {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSnapshots.class);
 
     private static final long ROOT_WAIT_NANOS = 60_000_000_000L;
 
@@ -39,7 +35,9 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
     private final Applier applier;
     private final DurableProgress progress;
     private final ReplicaLoop replica;
-    private final RecentMarks marks;
+    private final KeptSnapshots kept;
+    private final LogTail epochBoundary;
+    private boolean holdsEarlierEpochs;
     private final boolean membersAreTrusted;
     private @Nullable SnapshotFetch fetch;
     private volatile long snapshotIndex;
@@ -56,13 +54,16 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
         this.applier = applier;
         this.progress = progress;
         this.replica = replica;
-        long rate = Math.max(1, context.setup().settings().bytes("snapshot.transfer-rate", "64MiB"));
-        this.server = new SnapshotServer(store, pool, context.clock(), sender, rate);
+        this.kept = context.parts().snapshots;
+        this.epochBoundary = context.boundary();
+        this.holdsEarlierEpochs = epochBoundary.index() > 0 && context.opened().snapshot() == null;
+        long rate = KeptSnapshots.rate(context.setup().settings());
+        this.server = kept.server;
         this.fetching = new SnapshotFetch.Context(context.clock(), pool, replica.loop, replica::post, sender, rate);
         SnapshotMark marked = context.opened().snapshot();
         this.snapshotIndex = marked == null ? 0 : marked.index();
         this.firstIndex = context.opened().firstIndex();
-        this.marks = new RecentMarks(snapshotIndex);
+
         this.membersAreTrusted = !context.everyMember();
     }
 
@@ -120,6 +121,29 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
         }
     }
 
+    /** The replica leaves its epoch. */
+    void stop() {
+        if (fetch != null) {
+            fetch.abandon();
+        }
+    }
+
+    /** Whether the log still begins before this epoch, although the protocol sees only the epoch's own entries. */
+    boolean holdsEarlierEpochs() {
+        return holdsEarlierEpochs;
+    }
+
+    /** The protocol's first compaction also removes the entries of earlier epochs. */
+    LogWrite completed(LogWrite write) {
+        if (!holdsEarlierEpochs || write.ops().stream().noneMatch(DurableProgress::movesStart)) {
+            return write;
+        }
+        holdsEarlierEpochs = false;
+        List<RecordOp> ops = new ArrayList<>(write.ops());
+        ops.addAll(EpochRecords.deleteUpTo(epochBoundary.index()));
+        return new LogWrite(write.ioSeq(), ops, write.hardState(), write.tail(), write.deferrable());
+    }
+
     private boolean fetches(SnapshotId id) {
         return fetch != null && fetch.id().equals(id);
     }
@@ -127,21 +151,10 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
     void swap(Effect.SwapState effect) {
         SnapshotId id = effect.mark().id();
         progress.after(effect.afterSeq(), () -> {
-            progress.swapped(id.index());
-            applier.swap(() -> load(id), () -> replica.stepLater(new Event.SnapshotInstalled(id)));
+            progress.swapped(id.position());
+            applier.swap(
+                    () -> LoadedSnapshot.load(store, id), () -> replica.stepLater(new Event.SnapshotInstalled(id)));
         });
-    }
-
-    private LoadedSnapshot load(SnapshotId id) {
-        Manifest manifest = store.manifest(id);
-        try {
-            if (manifest == null) {
-                throw new Invariant.Violation("the snapshot at " + id.index() + " does not exist any more");
-            }
-            return LoadedSnapshot.load(store, manifest);
-        } catch (IOException e) {
-            throw new Invariant.Violation("a snapshot cannot be swapped in: " + e.getMessage());
-        }
     }
 
     /**
@@ -169,7 +182,7 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
                     LogStart start = LogStart.decode(put.term(), put.hash(), put.payload());
                     progress.after(write.ioSeq(), () -> {
                         snapshotIndex = start.snapshot().index();
-                        marks.marked(write.ioSeq(), snapshotIndex);
+                        kept.marks.marked(write.ioSeq(), snapshotIndex);
                         firstIndex = start.boundary().index() + 1;
                     });
                 } catch (MalformedException e) {
@@ -181,19 +194,7 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
 
     /** Removes old snapshots once {@code write}, which has compacted the log, is synced. */
     void compacted(long write) {
-        progress.after(write, () -> {
-            long marked = snapshotIndex;
-            long oldest = marks.oldest(progress.synced());
-            Set<SnapshotId> pinned = server.pinned();
-            pool.execute(() -> {
-                try {
-                    store.pruneBefore(marked, oldest, pinned);
-                } catch (IOException e) {
-                    // The files only take space; the next compaction tries again.
-                    LOG.warn("old snapshots could not be removed: {}", e.getMessage());
-                }
-            });
-        });
+        progress.after(write, () -> kept.prune(snapshotIndex, progress.synced(), epochBoundary));
     }
 
     /** The newest snapshot marked in the log, 0 for none. Any thread. */
@@ -204,48 +205,5 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
     /** The first entry the log holds. Any thread. */
     long firstIndex() {
         return firstIndex;
-    }
-
-    /**
-     * Which snapshots a restart may need. A crash can remove the newest writes from the log, with the snapshot
-     * marks in them. The snapshot that was marked before must then still exist. Confined to the loop.
-     */
-    static final class RecentMarks {
-        /**
-         * How many writes a crash can take at most. The simulator loses eight synced writes of the disk, and each holds
-         * several writes of a replica. A replica that loses more must be wiped and filled again by its peers.
-         */
-        static final int WRITES = 128;
-
-        private static final long ALL = 1;
-
-        private final Deque<Mark> marks = new ArrayDeque<>();
-
-        /** {@code index} is marked from write {@code ioSeq} on. */
-        private record Mark(long ioSeq, long index) {}
-
-        /** {@code index}: marked at the start, 0 for none. */
-        RecentMarks(long index) {
-            marks.addLast(new Mark(0, index));
-        }
-
-        void marked(long ioSeq, long index) {
-            marks.addLast(new Mark(ioSeq, index));
-        }
-
-        /** The oldest snapshot that a restart may need when everything up to write {@code durable} is synced. */
-        long oldest(long durable) {
-            long kept = durable - WRITES;
-            if (kept < 0) {
-                // The marks of the previous incarnation are unknown.
-                return ALL;
-            }
-            Mark first = marks.removeFirst();
-            while (!marks.isEmpty() && marks.getFirst().ioSeq() <= kept) {
-                first = marks.removeFirst();
-            }
-            marks.addFirst(first);
-            return first.index();
-        }
     }
 }

@@ -6,9 +6,12 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.error.ErrorCode;
@@ -27,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Entries are executed again only under the rules of their first execution. Other rules are adopted when the state
+ * For epoch 0, whose rules come from files. Entries are executed again only under the rules of their first execution. Other rules are adopted when the state
  * holds every entry whose result depends on them. Entries up to then are removed from the log, so that members that
  * lack them get the state instead.
  */
@@ -90,6 +93,25 @@ final class RulesCheck {
         LOG.info("After entry {} other rules apply: {}", executed, before.changeTo(rules));
         log.log().write(beginning(rules, genesisEpoch));
         return true;
+    }
+
+    static ExecutionRules rules(HostSetup setup, HostedGroup group) {
+        return ExecutionRules.of(
+                setup.limits(), setup.settings(), MachineSource.version(group.name(), group.machines()));
+    }
+
+    /** For an epoch 0 that has ended, and whose last entries must be executed again. */
+    void require(ExecutionRules rules) throws StorageException {
+        for (RecordOp.Put found : log.log().records(RecordKind.EXECUTION_RULES, 0, 0, READ_BYTES)) {
+            ExecutionRules before = ExecutionRules.decode(
+                    found.payload().slice(Long.BYTES, found.payload().length() - Long.BYTES));
+            if (!before.equals(rules)) {
+                throw refused(
+                        "this node stopped before it had saved the state of its first change, and must execute epoch 0 again ("
+                                + before.changeTo(rules)
+                                + "). Start it once with the old values, or empty its data directory");
+            }
+        }
     }
 
     /** Whether the present rules were adopted at the state from which execution continues. */

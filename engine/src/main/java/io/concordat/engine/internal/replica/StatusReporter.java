@@ -83,6 +83,7 @@ final class StatusReporter {
 
     private StatusReply.Builder metrics(Protocol.Status status) {
         LogWriter writer = context.writer();
+        GroupCounters counters = context.parts().counters;
         // The status of the protocol is as old as the last tick.
         long applied = applier.applied();
         return StatusReply.newBuilder()
@@ -108,17 +109,18 @@ final class StatusReporter {
                 .setSignatures(context.counters().signatures.sum())
                 .setVerifications(context.counters().verifications.sum())
                 .setLongestPauseMillis(applier.pauses.longestMillis())
-                .setBatches(applier.batches.sum())
-                .setCommands(applier.commands.sum())
-                .setBusy(backpressure.busy.sum())
-                .setExpired(backpressure.expired.sum())
+                .setBatches(counters.batches.sum())
+                .setCommands(counters.commands.sum())
+                .setBusy(counters.busy.sum())
+                .setExpired(counters.expired.sum())
                 .setPendingBytes(backpressure.held())
-                .setRequests(backpressure.requests.sum())
-                .setRequestNanos(backpressure.requestNanos.sum())
-                .setApplyNanos(applier.applyNanos.sum())
+                .setRequests(counters.requests.sum())
+                .setRequestNanos(counters.requestNanos.sum())
+                .setApplyNanos(counters.applyNanos.sum())
                 .setByzantineReports(context.counters().byzantineReports.sum())
                 .putAllConditions(context.conditions().all())
                 .setReadyKnown(true)
+                .setChanges(context.parts().node.changes())
                 .putAllMachine(applier.metrics())
                 .putAllWire(context.setup().facts().wire());
     }

@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.engine.internal.execution.MachineCalls;
-import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -11,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * groups need for signatures. Most machines have no such structure, so the thread starts at its first use. Thread-safe.
  */
 final class ViewThread implements Executor {
-    private final HostRuntime runtime;
-    private final String name;
+    private final GroupParts parts;
+    private final String purpose;
     private final MachineCalls calls;
     private @Nullable Loop loop;
     private boolean stopped;
 
     ViewThread(ReplicaContext context, String purpose) {
-        this.runtime = context.setup().runtime();
-        this.name = purpose + "-" + context.group().name();
+        this.parts = context.parts();
+        this.purpose = purpose;
         this.calls = new MachineCalls(context.group().name());
     }
 
@@ -30,7 +29,7 @@ final class ViewThread implements Executor {
     @Override
     public synchronized void execute(Runnable task) {
         if (loop == null && !stopped) {
-            loop = runtime.newLoop(name);
+            loop = parts.loop(purpose);
         }
         if (loop != null) {
             loop.execute(task);

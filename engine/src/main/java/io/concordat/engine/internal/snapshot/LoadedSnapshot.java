@@ -17,6 +17,7 @@ import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotExcept
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.Invariant;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,6 +46,31 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         mustBe(manifest, manifest.own(), digest(store, manifest, next));
         InputStream own = manifest.own() == null ? null : new OwnStructure(store, manifest, next);
         return new LoadedSnapshot(manifest, state, own, false);
+    }
+
+    /** Of a snapshot that was verified before, so that a failure is a defect of the disk or the engine. */
+    public static LoadedSnapshot load(SnapshotStore store, SnapshotId id) {
+        Manifest manifest = store.manifest(id);
+        try {
+            if (manifest == null) {
+                throw new Invariant.Violation("the snapshot at " + id.index() + " does not exist any more");
+            }
+            return load(store, manifest);
+        } catch (IOException e) {
+            throw new Invariant.Violation("a snapshot cannot be swapped in: " + e.getMessage());
+        }
+    }
+
+    /** Returns false, and takes the snapshot out of use, if it is damaged. */
+    public static boolean keepIfIntact(SnapshotStore store, Manifest manifest) throws IOException {
+        try {
+            verify(store, manifest);
+            return true;
+        } catch (DamagedSnapshotException e) {
+            SnapshotStart.LOG.error("a snapshot is damaged and not used: {}", e.getMessage());
+            store.condemn(manifest);
+            return false;
+        }
     }
 
     public LoadedSnapshot underNewRules() {

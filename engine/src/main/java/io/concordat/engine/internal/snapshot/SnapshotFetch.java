@@ -91,6 +91,12 @@ public final class SnapshotFetch {
         return id;
     }
 
+    /** For operators. */
+    public String progress() {
+        return (manifest == null ? 0 : id.chunks() - left) + " of " + id.chunks() + " chunks of the snapshot at "
+                + id.index();
+    }
+
     public void start() {
         LOG.info("fetching the snapshot at {}: {} bytes in {} chunks", id.index(), id.bytes(), id.chunks());
         work(() -> {

@@ -128,7 +128,10 @@ public sealed interface SnapshotMessage extends Message {
 
     /** Decodes snapshot messages; all other kinds go to the protocol's own codec. Stateless. */
     public static final class SnapshotCodec implements Message.Codec {
-        static final int TAKEN = 252;
+        /** Kinds from this one on belong to snapshots. */
+        public static final int FIRST_KIND = 252;
+
+        static final int TAKEN = FIRST_KIND;
         static final int ASK = 253;
         static final int PIECE = 254;
         static final int ABSENT = 255;

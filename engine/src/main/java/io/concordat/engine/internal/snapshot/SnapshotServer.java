@@ -34,7 +34,7 @@ public final class SnapshotServer {
     private final Executor pool;
     private final Clock clock;
     private final Sender sender;
-    private final long bytesPerSecond;
+    private volatile long bytesPerSecond;
     private final TreeMap<Integer, Pin> pins = new TreeMap<>(); // under itself
     private final ConcurrentMap<Integer, AtomicInteger> reading = new ConcurrentHashMap<>();
 
@@ -55,6 +55,11 @@ public final class SnapshotServer {
         this.clock = clock;
         this.sender = sender;
         this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** The rate of a new epoch. */
+    public void limit(long rate) {
+        bytesPerSecond = rate;
     }
 
     public void asked(int by, SnapshotMessage.Ask ask) {

@@ -5,10 +5,12 @@ import io.concordat.bytes.Hash;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.Manifest.ManifestFile;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -74,6 +76,16 @@ public final class SnapshotStore {
     public synchronized @Nullable Manifest manifest(SnapshotId id) {
         Manifest found = published.get(Manifest.file(id.index(), id.manifest()));
         return found != null && found.id().equals(id) ? found : null;
+    }
+
+    /** The base of an epoch: the snapshot of the state at the {@code boundary} before its first entry. */
+    public synchronized @Nullable Manifest base(LogTail boundary) {
+        return published.values().stream()
+                .filter(each -> each.index() == boundary.index()
+                        && each.term() == 0
+                        && each.hash().equals(boundary.hash()))
+                .min(Comparator.comparingLong(each -> each.pace().bytes()))
+                .orElse(null);
     }
 
     /** The manifest with this hash, if it is published. */

@@ -137,6 +137,17 @@ public final class SnapshotWriter {
         busy = false;
     }
 
+    /** Writes a snapshot without pauses. Blocks, so it is for a group that does not run. */
+    public static Manifest writeNow(SnapshotStore store, FrozenGroup frozen, WriteJob.Metadata metadata)
+            throws IOException {
+        WriteJob job = new WriteJob(store.draft(), frozen, metadata);
+        Manifest manifest = job.step();
+        while (manifest == null) {
+            manifest = job.step();
+        }
+        return manifest;
+    }
+
     /** Ends the current snapshot: its frozen state takes up heap that a newer state needs. */
     public void breakOff() {
         replaced = true;

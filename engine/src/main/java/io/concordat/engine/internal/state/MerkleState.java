@@ -34,6 +34,12 @@ public final class MerkleState implements KeyedState {
         Arrays.setAll(pages, i -> new Page(owner));
     }
 
+    /** Continues from {@code view}, whose entries it shares. */
+    public MerkleState(FrozenState view) {
+        this();
+        revertTo(view);
+    }
+
     @Override
     public @Nullable Bytes get(Bytes key) {
         int bucket = StateDigest.bucket(key);

@@ -33,7 +33,8 @@ class RecordFormatTest {
             true,
             true,
             77,
-            java.util.List.of(peer(1, 4, -5), peer(3, 9, 6)));
+            java.util.List.of(peer(1, 4, -5), peer(3, 9, 6)),
+            0);
 
     private static PeerIncarnation peer(int node, long boot, long incarnation) {
         return new PeerIncarnation(node, new SignedStart(boot, incarnation, Bytes.wrap(new byte[64])));

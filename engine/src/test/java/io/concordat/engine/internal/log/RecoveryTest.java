@@ -232,7 +232,8 @@ class RecoveryTest {
                 false,
                 false,
                 0,
-                List.of());
+                List.of(),
+                0);
         disk.slots(0).write(0, newest.encode());
         refused(ErrorCode.STORAGE_FAILED, "entry 2 of term 1");
     }

@@ -80,8 +80,10 @@ class ClientFootprintTest extends ClientTraffic {
     /** By reflection, because a leak has no other visible effect. */
     private Map<?, ?> awaitedIndexes() {
         Object replica = FieldSupport.extraction()
-                .fieldValue("replicas", Map.class, node.host)
-                .get(0);
+                .fieldValue("groups", HostedGroups.class, node.host)
+                .get(0)
+                .current
+                .get();
         return FieldSupport.extraction().fieldValue("applier.freezes", Map.class, replica);
     }
 

@@ -7,7 +7,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
-import io.concordat.engine.internal.replica.ReplicaContext.EnrolledKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,6 @@ class EnrolledKeysTest {
 
     private final EnrolledKeys enrolled = new EnrolledKeys(
             new Membership(0, List.of(new Member(1, Hash.ZERO.bytes())), List.of(CLIENT, ADMIN), List.of(ADMIN)),
-            List.of(),
             (key, message, signature) -> true);
 
     @Test

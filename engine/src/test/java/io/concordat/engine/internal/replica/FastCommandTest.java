@@ -12,18 +12,26 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Handover;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.internal.epoch.FixedEpoch;
 import io.concordat.engine.internal.replica.PendingBundles.Routes;
+import io.concordat.error.StartRefused;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
+import io.concordat.runtime.HostRuntime;
+import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** Where commands are executed: on the committing thread when that is quick, else on a loop of their own. */
@@ -36,6 +44,7 @@ class FastCommandTest {
 
     private Applier applier() {
         StepStage stage = new StepStage();
+        InMemoryDisk disk = new InMemoryDisk();
         HostSetup.HostedGroup group = new HostSetup.HostedGroup(0, "main", this::machine);
         HostSetup setup = new HostSetup(
                 1,
@@ -46,25 +55,50 @@ class FastCommandTest {
                 Limits.DEFAULTS,
                 new ScriptedProtocol.Factory(""),
                 List.of(group),
+                disk,
                 null,
-                null,
-                stage,
+                withApplyLoop(stage),
                 null,
                 null,
                 null);
-        ReplicaContext home = new ReplicaContext(
-                setup,
-                group,
-                ContractNode.MAIN,
-                null,
-                null,
-                null,
-                stage.newLoop("read"),
-                null,
-                null,
-                new Conditions(),
-                reason -> {});
-        return new Applier(home, loop, null, new Routes(Limits.DEFAULTS), new NoReplica());
+        try {
+            FixedEpoch epochs = new FixedEpoch(setup);
+            OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
+            NodeParts node =
+                    new NodeParts(setup, epochs, null, stage.newLoop("read"), null, new CryptoCounters(), reason -> {});
+            ReplicaContext home = new ReplicaContext(new GroupParts(node, opened), opened.start());
+            machines.clear();
+            return new Applier(home, opened.start(), new Routes(Limits.DEFAULTS), new Unheard());
+        } catch (StartRefused e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private HostRuntime withApplyLoop(StepStage stage) {
+        return new HostRuntime() {
+            @Override
+            public Clock clock() {
+                return stage.clock();
+            }
+
+            @Override
+            public HostRuntime.RandomSource random() {
+                return stage.random();
+            }
+
+            @Override
+            public Loop newLoop(String name) {
+                return name.equals("apply-main") ? loop : stage.newLoop(name);
+            }
+
+            @Override
+            public Executor pool() {
+                return stage.pool();
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Test
@@ -185,7 +219,10 @@ class FastCommandTest {
         }
     }
 
-    private static final class NoReplica implements Applier.Listener {
+    private static final class Unheard implements Applier.Listener {
+        @Override
+        public void ended(Handover handover, Configuration next) {}
+
         @Override
         public Effect.RoleChanged role() {
             return new Effect.RoleChanged(Role.FOLLOWER, 1, 0);

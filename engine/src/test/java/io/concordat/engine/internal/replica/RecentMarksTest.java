@@ -2,7 +2,6 @@ package io.concordat.engine.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.internal.replica.ReplicaSnapshots.RecentMarks;
 import org.junit.jupiter.api.Test;
 
 /** Which snapshots have to stay for a log that may lose its end. */

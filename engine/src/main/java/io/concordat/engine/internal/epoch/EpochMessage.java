@@ -1,0 +1,184 @@
+package io.concordat.engine.internal.epoch;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.protocol.Message;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.transport.Transport.Lane;
+import java.util.List;
+
+/**
+ * What nodes say to each other about epochs, outside the protocols. It reaches a node in any epoch. Only the messages
+ * that a receiver takes on trust are signed; the others carry their own proof, or only ask.
+ */
+public sealed interface EpochMessage extends Message {
+    /** Kinds from this one on belong to the engine. */
+    int FIRST_KIND = 240;
+
+    @Override
+    default long term() {
+        return 0;
+    }
+
+    @Override
+    default long index() {
+        return 0;
+    }
+
+    @Override
+    default Lane lane() {
+        return Lane.CONTROL;
+    }
+
+    @Override
+    default boolean signed() {
+        return false;
+    }
+
+    @Override
+    default Bytes body() {
+        return Bytes.EMPTY;
+    }
+
+    /** The newest epoch of which the sender has the certificate; {@code complete}: also the configuration. */
+    record Known(long epoch, boolean complete) implements EpochMessage {
+        static final int KIND = FIRST_KIND;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+
+        @Override
+        public Bytes body() {
+            return new ByteWriter(9).u64(epoch).flag(complete).toBytes();
+        }
+    }
+
+    record Epochs(EpochUpdate update) implements EpochMessage {
+        static final int KIND = FIRST_KIND + 1;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+
+        @Override
+        public Lane lane() {
+            return Lane.REPLICATION;
+        }
+
+        @Override
+        public List<Bytes> payload() {
+            return List.of(update.encode());
+        }
+    }
+
+    /** The sender has executed and synced all of {@code epoch}, and has signed its {@link Handover}. */
+    record Ended(long epoch, Bytes signature) implements EpochMessage {
+        static final int KIND = FIRST_KIND + 2;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+
+        @Override
+        public Bytes body() {
+            return new ByteWriter(72).u64(epoch).raw(signature).toBytes();
+        }
+    }
+
+    /** Asks for the executed entries after {@code index}. A log that begins later is answered with {@link Offers}. */
+    record FetchEntries(long index) implements EpochMessage {
+        static final int KIND = FIRST_KIND + 3;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+    }
+
+    /** An entry, and its commit certificate where the protocol has one; else that is empty. */
+    record ProvedEntry(LogEntry entry, Bytes certificate) {}
+
+    /**
+     * Consecutive entries; none if the sender has nothing newer.
+     *
+     * @param term the sender's, and {@code leader} the one with which it can commit, 0 for none
+     * @param index the last entry that the sender has executed
+     */
+    record Entries(long term, long index, int leader, List<ProvedEntry> entries) implements EpochMessage {
+        static final int KIND = FIRST_KIND + 4;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+
+        @Override
+        public Lane lane() {
+            return Lane.BULK;
+        }
+
+        @Override
+        public boolean signed() {
+            return true;
+        }
+
+        /** The receiver checks the chain up to the last hash, so the signature covers all entries. */
+        @Override
+        public Bytes body() {
+            return new ByteWriter(36).u32(leader).raw(lastHash().bytes()).toBytes();
+        }
+
+        Hash lastHash() {
+            return entries.isEmpty()
+                    ? Hash.ZERO
+                    : entries.get(entries.size() - 1).entry().hash();
+        }
+
+        @Override
+        public List<Bytes> payload() {
+            return List.of(new ByteWriter(1_024)
+                    .list(entries, (each, out) -> out.u64(each.entry().term())
+                            .raw(each.entry().hash().bytes())
+                            .sized(each.entry().batch().encoded())
+                            .sized(each.certificate()))
+                    .toBytes());
+        }
+    }
+
+    record AskOffers() implements EpochMessage {
+        static final int KIND = FIRST_KIND + 5;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+    }
+
+    /** Snapshots that the sender can serve: the base of its epoch and its newest ones. */
+    record Offers(List<SnapshotId> snapshots) implements EpochMessage {
+        static final int KIND = FIRST_KIND + 6;
+        public static final int MOST = 4;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+
+        @Override
+        public boolean signed() {
+            return true;
+        }
+
+        @Override
+        public Bytes body() {
+            return new ByteWriter(512).list(snapshots, SnapshotId::encode).toBytes();
+        }
+    }
+}

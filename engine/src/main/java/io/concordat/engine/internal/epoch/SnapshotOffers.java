@@ -1,0 +1,65 @@
+package io.concordat.engine.internal.epoch;
+
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The snapshots that other nodes offer, and which of them a correct one vouches for. */
+public final class SnapshotOffers {
+    private final EpochHistory history;
+    private final TreeMap<Integer, List<SnapshotId>> offers = new TreeMap<>();
+
+    /** A snapshot, and the nodes that have it. */
+    public record Choice(SnapshotId id, List<Integer> sources) {}
+
+    public SnapshotOffers(EpochHistory history) {
+        this.history = history;
+    }
+
+    public void put(int node, List<SnapshotId> snapshots) {
+        offers.put(node, snapshots);
+    }
+
+    public void clear() {
+        offers.clear();
+    }
+
+    /** The newest of those {@code wanted} that enough voters offer; null if there is none. */
+    public @Nullable Choice best(Predicate<SnapshotId> wanted) {
+        return offers.values().stream()
+                .flatMap(List::stream)
+                .filter(wanted)
+                .map(id -> new Choice(
+                        id,
+                        offers.keySet().stream()
+                                .filter(node ->
+                                        offers.getOrDefault(node, List.of()).contains(id))
+                                .toList()))
+                .filter(this::vouched)
+                .max(Comparator.comparingLong(choice -> choice.id().index()))
+                .orElse(null);
+    }
+
+    /**
+     * Right after a handover, the base may exist only at the voters of the epoch before. The newest epoch sets the
+     * trust, so one of them is not enough after a switch from Raft to PBFT.
+     */
+    private boolean vouched(Choice choice) {
+        Roster present = history.roster();
+        Roster before = history.roster(Math.max(0, history.epoch() - 1));
+        boolean base = choice.id().position().equals(history.boundary(history.epoch()));
+        return voters(present, choice) >= present.oneCorrect()
+                || (base && voters(before, choice) >= Math.max(before.oneCorrect(), present.oneCorrect()));
+    }
+
+    private static long voters(Roster roster, Choice choice) {
+        return choice.sources().stream()
+                .filter(node -> roster.voter(node).isPresent())
+                .count();
+    }
+}

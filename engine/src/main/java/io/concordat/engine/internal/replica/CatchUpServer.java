@@ -1,0 +1,156 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.LogWrite.RecordKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves executed entries and offers snapshots to learners, and to members that have missed the end of an epoch. It
+ * reads on the read loop, and is otherwise confined to the group's loop.
+ */
+final class CatchUpServer {
+    private static final Logger LOG = LoggerFactory.getLogger(CatchUpServer.class);
+
+    /** The receiver verifies the signatures of a quorum for each. */
+    private static final int CERTIFIED_ENTRIES = 32;
+
+    private static final int ENTRIES = 512;
+
+    /** What a request counts as, however small its answer. Requests beyond the rate are dropped. */
+    private static final long LEAST_COST_NANOS = 1_000_000;
+
+    private static final long BURST_NANOS = 250_000_000;
+    private static final long CONTACT_NANOS = 30_000_000_000L;
+
+    private final GroupParts parts;
+    private final Set<Integer> reading = new TreeSet<>();
+    private final TreeMap<Integer, Long> busyUntil = new TreeMap<>();
+    private final TreeMap<Integer, Need> needs = new TreeMap<>();
+
+    private record Need(long after, long at) {}
+
+    /**
+     * What the replica can serve now.
+     *
+     * @param leader with which it can commit, 0 for none
+     */
+    record Served(ReplicaContext context, long executed, long term, int leader) {}
+
+    CatchUpServer(GroupParts parts) {
+        this.parts = parts;
+    }
+
+    void fetch(int from, long after, Served served) {
+        if (served.context()
+                .history()
+                .roster()
+                .member(from)
+                .filter(member -> !member.voter())
+                .isPresent()) {
+            needs.put(from, new Need(after, parts.node.now()));
+        }
+        if (admits(from) && reading.add(from)) {
+            parts.node.writer().flush();
+            parts.node.readLoop().execute(() -> {
+                EpochMessage answer = entries(after, served);
+                parts.loop.execute(() -> {
+                    reading.remove(from);
+                    long bytes = answer instanceof EpochMessage.Entries some
+                            ? some.entries().stream()
+                                    .mapToLong(each -> each.entry().size())
+                                    .sum()
+                            : 0;
+                    busyUntil.merge(
+                            from,
+                            bytes
+                                    * 1_000_000_000L
+                                    / KeptSnapshots.rate(
+                                            served.context().setup().settings()),
+                            Long::sum);
+                    parts.peers.send(from, answer);
+                });
+            });
+        }
+    }
+
+    void askOffers(int from, Served served) {
+        if (admits(from)) {
+            parts.node.readLoop().execute(() -> {
+                EpochMessage answer = offers(served);
+                parts.loop.execute(() -> parts.peers.send(from, answer));
+            });
+        }
+    }
+
+    private boolean admits(int from) {
+        long now = parts.node.now();
+        long ahead = Math.max(0, busyUntil.getOrDefault(from, now) - now);
+        if (ahead > BURST_NANOS) {
+            return false;
+        }
+        busyUntil.put(from, now + ahead + LEAST_COST_NANOS);
+        return true;
+    }
+
+    private EpochMessage entries(long after, Served served) {
+        ReplicaContext context = served.context();
+        boolean certified = context.setup().protocol().proofs().certifies()
+                && after > context.boundary().index();
+        long last = Math.min(served.executed(), parts.log.durable());
+        List<EpochMessage.ProvedEntry> found = new ArrayList<>();
+        try {
+            if (after < last) {
+                long to = Math.min(last, after + (certified ? CERTIFIED_ENTRIES : ENTRIES));
+                // Half a frame leaves room for the certificates. One batch always fits.
+                int bytes =
+                        Math.min(context.limits().batchBytes(), context.limits().peerFrameBytes() / 2);
+                TreeMap<Long, Bytes> certificates = new TreeMap<>();
+                if (certified) {
+                    parts.log
+                            .records(RecordKind.CERTIFICATE, after + 1, to, bytes / 2)
+                            .forEach(record -> certificates.put(record.key().index(), record.payload()));
+                }
+                for (LogEntry entry : parts.log.read(after + 1, to, bytes)) {
+                    if (!certified || certificates.containsKey(entry.index())) {
+                        found.add(new EpochMessage.ProvedEntry(
+                                entry, certificates.getOrDefault(entry.index(), Bytes.EMPTY)));
+                    }
+                }
+            }
+        } catch (StorageException e) {
+            LOG.warn("group {}: entries for another node cannot be read: {}", parts.name, e.getMessage());
+        }
+        return after < last && found.isEmpty()
+                ? offers(served)
+                : new EpochMessage.Entries(served.term(), served.executed(), served.leader(), found);
+    }
+
+    private EpochMessage offers(Served served) {
+        LogTail boundary = served.context().boundary();
+        Stream<Manifest> newest = parts.snapshots.store.manifests().stream()
+                .filter(each -> each.index() > boundary.index() && each.index() <= served.executed());
+        return new EpochMessage.Offers(Stream.concat(Stream.ofNullable(parts.snapshots.store.base(boundary)), newest)
+                .limit(EpochMessage.Offers.MOST)
+                .map(Manifest::id)
+                .toList());
+    }
+
+    /** The index after which learners in contact need the log; {@link Long#MAX_VALUE} if there are none. */
+    long neededAfter() {
+        long now = parts.node.now();
+        needs.values().removeIf(need -> now - need.at() > CONTACT_NANOS);
+        return needs.values().stream().mapToLong(Need::after).min().orElse(Long.MAX_VALUE);
+    }
+}

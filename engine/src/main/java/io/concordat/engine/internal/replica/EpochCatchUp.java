@@ -1,0 +1,126 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.api.Condition;
+import io.concordat.batch.LogEntry;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.internal.epoch.BaseFetch;
+import io.concordat.engine.internal.epoch.EpochLinks;
+import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.epoch.TailFetch;
+import io.concordat.engine.internal.snapshot.SnapshotFetch;
+import io.concordat.engine.internal.snapshot.SnapshotMessage;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.Message;
+import io.concordat.runtime.HostRuntime;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the state at the beginning of the newest known epoch, in the cheapest way: the replica has it, lacks a few
+ * entries, or is replaced by the base. Meanwhile the replica runs on. Confined to the group's loop.
+ */
+final class EpochCatchUp {
+    private final GroupParts parts;
+    private final CurrentReplica current;
+    private final EpochEntry entry;
+    private final EpochLinks links;
+    private final SnapshotFetch.Context fetching;
+    private @Nullable EpochHistory goal;
+    private @Nullable TailFetch tail;
+    private @Nullable BaseFetch base;
+
+    /** {@code post} runs a task on the loop, from any thread. */
+    EpochCatchUp(
+            GroupParts parts, CurrentReplica current, EpochEntry entry, EpochLinks links, Consumer<Runnable> post) {
+        this.parts = parts;
+        this.current = current;
+        this.entry = entry;
+        this.links = links;
+        HostRuntime runtime = parts.node.setup().runtime();
+        this.fetching = new SnapshotFetch.Context(
+                runtime.clock(),
+                runtime.pool(),
+                parts.loop,
+                post,
+                (to, message) -> post.accept(() -> links.send(to, message)),
+                KeptSnapshots.rate(parts.node.setup().settings()));
+    }
+
+    /** Takes the next step towards {@code known}, which has its configuration. {@code informant} is asked first. */
+    void advance(EpochHistory known, int informant) {
+        if (goal != null && goal.epoch() < known.epoch()) {
+            abandon();
+        }
+        goal = known;
+        Replica replica = current.get();
+        LogTail boundary = known.boundary(known.epoch());
+        boolean next = replica != null && replica.context.history().epoch() + 1 == known.epoch();
+        if (boundary.index() == 0
+                || (next && replica != null && replica.handed().index() >= boundary.index())) {
+            abandon();
+            entry.enter(known, List.of());
+            return;
+        }
+        // A wiped node cannot tell whether its files and code are those of epoch 0.
+        if (next && replica != null && tail == null && (known.epoch() > 1 || !entry.stateLost())) {
+            List<Integer> sources = links.connected().stream()
+                    .sorted(Comparator.comparing(node -> node != informant))
+                    .toList();
+            tail = new TailFetch(
+                    known.into(known.epoch()).handover(),
+                    replica.handed(),
+                    replica.context.limits().entryCacheBytes() / 2,
+                    sources,
+                    links);
+        }
+        if (tail != null) {
+            tail.tick(parts.node.now());
+        }
+        if ((tail == null || tail.failed())
+                && known.roster().member(parts.node.setup().self()).isPresent()) {
+            fetchBase(known);
+        }
+    }
+
+    private void fetchBase(EpochHistory known) {
+        if (base == null) {
+            base = new BaseFetch(known, links, fetching, parts.snapshots.store, mark -> {
+                if (goal != null && goal.epoch() == known.epoch()) {
+                    abandon();
+                    entry.enter(known, mark);
+                }
+            });
+        }
+        base.tick();
+        parts.conditions.raise(Condition.JOINING, "the cluster is in epoch " + known.epoch() + "; " + base.progress());
+    }
+
+    private void abandon() {
+        if (base != null) {
+            base.abandon();
+        }
+        base = null;
+        tail = null;
+        goal = null;
+    }
+
+    void received(int from, Message message) {
+        EpochHistory next = goal;
+        long now = parts.node.now();
+        if (message instanceof EpochMessage.Entries answer && tail != null && next != null) {
+            List<LogEntry> entries = tail.received(from, answer, now);
+            if (entries != null) {
+                abandon();
+                entry.enter(next, entries);
+            }
+        } else if (message instanceof EpochMessage.Offers offers && base != null) {
+            base.received(from, offers);
+        } else if (message instanceof EpochMessage.Offers && tail != null) {
+            tail.unavailable(from, now);
+        } else if (message instanceof SnapshotMessage piece && base != null) {
+            base.received(from, piece);
+        }
+    }
+}
