@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -121,10 +122,31 @@ public final class ClusterChanges {
 
     private CompletableFuture<Configuration> change(
             BiFunction<Configuration, Survey, Configuration> edit, Duration timeout) {
-        return run(timeout, (next, survey) -> {
+        long deadline = client.deadline(timeout);
+        AtomicBoolean deferred = new AtomicBoolean();
+        CompletableFuture<Configuration> first = run(timeout, (next, survey) -> {
             Configuration edited = edit.apply(next, survey);
-            return edited.equals(next) ? null : edited;
+            // A node takes an address of its file that no epoch has certified for a local one, and keeps it.
+            deferred.set(next.epoch() == 1 && movesAMember(next, edited));
+            return deferred.get() ? next : edited.equals(next) ? null : edited;
         });
+        CompletableFuture<Configuration> result = new CompletableFuture<>();
+        Futures.whenDone(result, () -> first.cancel(false));
+        Futures.whenDone(first, () -> {
+            CompletableFuture<Configuration> last = deferred.get() && !first.isCompletedExceptionally()
+                    ? change(edit, Duration.ofNanos(Math.max(1, deadline - client.now())))
+                    : first;
+            Futures.whenDone(result, () -> last.cancel(false));
+            pass(last, result, Runnable::run);
+        });
+        return result;
+    }
+
+    private static boolean movesAMember(Configuration from, Configuration to) {
+        return from.roster().members().stream().anyMatch(member -> to.roster()
+                .member(member.node())
+                .filter(later -> !later.equals(later.at(member.host(), member.peerPort(), member.clientPort())))
+                .isPresent());
     }
 
     /** Begins a new epoch with the same configuration. A member that has lost its disk may vote again in it. */

@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKey;
@@ -13,11 +14,6 @@ import io.concordat.remote.Protocols;
 
 /** Whether this build can run a configuration. Refusals are {@link ConfigRefused}. */
 final class ConfigurationChecks {
-    /** What a change has beside its configuration for each member: an address, a signature and an incarnation. */
-    private static final int CHANGE_BYTES_PER_MEMBER = 192;
-
-    private static final int CHANGE_BYTES = 1_024;
-
     private ConfigurationChecks() {}
 
     static void ofStart(Configuration configuration) {
@@ -36,23 +32,16 @@ final class ConfigurationChecks {
         }
         String protocol = configuration.roster().protocol();
         Protocols.checkSettings(protocol, configuration.settings());
-        ConfigKeys.limits(configuration.settings());
+        Limits limits = ConfigKeys.limits(configuration.settings());
+        try {
+            Protocols.named(protocol).check(configuration.membership(), configuration.settings(), limits);
+        } catch (IllegalArgumentException e) {
+            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
+        }
     }
 
     /** What a change must not bring about, although a node could start with it. */
     static void ofChange(Configuration next) {
-        long bytes = (long) CHANGE_BYTES + next.encode().length();
-        for (ClusterMember member : next.roster().members()) {
-            bytes += CHANGE_BYTES_PER_MEMBER
-                    + member.host().length()
-                    + member.name().length();
-        }
-        int limit = ConfigKeys.limits(next.settings()).bundleBytes();
-        if (bytes > limit) {
-            throw ConfigRefused.usage(
-                    "the next change would need up to " + bytes + " bytes, and limits.bundle-bytes would be " + limit,
-                    "a higher limit, or fewer client keys");
-        }
         for (GroupDefinition group : next.groups()) {
             if (group.since() == next.epoch() && !group.name().matches("[A-Za-z0-9._-]{1,64}")) {
                 throw ConfigRefused.usage(

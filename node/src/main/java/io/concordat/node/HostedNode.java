@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A node in this process: its replicas, by the names of their groups. */
 abstract class HostedNode implements Node {
@@ -28,7 +29,7 @@ abstract class HostedNode implements Node {
     final ReplicaHost host;
     final MeterBindings meters;
     private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
-    private final Configuration fixed;
+    private final @Nullable Configuration fixed;
 
     /**
      * Starts the replicas. After an exception, disk, transport and runtime still belong to the caller.
@@ -36,21 +37,15 @@ abstract class HostedNode implements Node {
      * @param changes false for a node that stays in the newest epoch of {@code epochs}
      */
     HostedNode(NodeEpochs epochs, boolean changes) throws StartRefused {
-        this.fixed = epochs.newest();
+        this.fixed = changes ? null : epochs.newest();
         this.setup = epochs.setup(epochs.newest());
-        this.host = ReplicaHost.start(setup);
+        this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
         this.meters = new MeterBindings(setup, host);
     }
 
     /** Call it after an epoch was learned or entered. */
     void followEpoch() {
         listeners.changed();
-    }
-
-    static SortedMap<Integer, String> groups(HostSetup setup) {
-        SortedMap<Integer, String> groups = new TreeMap<>();
-        setup.groups().forEach(group -> groups.put(group.id(), group.name()));
-        return groups;
     }
 
     /** Why a node does not start; throws what is a defect and no reason. */
@@ -72,7 +67,7 @@ abstract class HostedNode implements Node {
     /** Throws {@link IllegalArgumentException} with the names of all groups if there is no such group. */
     final int number(String group) {
         SortedMap<String, Integer> groups = new TreeMap<>();
-        groups(setup).forEach((id, name) -> groups.put(name, id));
+        host.groups().forEach((id, name) -> groups.put(name, id));
         Integer number = groups.get(group);
         if (number == null) {
             throw new IllegalArgumentException("no group '" + group + "'; there are " + groups.keySet());
@@ -87,7 +82,7 @@ abstract class HostedNode implements Node {
 
     @Override
     public Configuration configuration() {
-        return fixed;
+        return fixed == null ? host.configuration() : fixed;
     }
 
     @Override
@@ -121,7 +116,7 @@ abstract class HostedNode implements Node {
     /** The metrics of the groups by their names, for any thread. */
     final SortedMap<String, StatusReply> metrics() {
         SortedMap<String, StatusReply> metrics = new TreeMap<>();
-        groups(setup).forEach((number, name) -> metrics.put(name, host.metrics(number)));
+        host.groups().forEach((number, name) -> metrics.put(name, host.metrics(number)));
         return metrics;
     }
 }

@@ -67,7 +67,8 @@ final class LocalMember extends HostedNode {
                     runtime,
                     Collections::emptySortedMap,
                     failure::complete);
-            Configuration first = NodeEpochs.first(local.first(), own.machines(), own.disk());
+            Configuration first = NodeEpochs.first(
+                    local.first(), own.machines(), own.disk(), site.known().epoch() > 0);
             epochs = new LocalEpochs(parts, first, site, local.network());
             epochs.begin();
             member = new LocalMember(local, epochs);

@@ -23,6 +23,7 @@ import java.util.ServiceConfigurationError;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,32 +67,53 @@ final class MachineCatalog {
     /**
      * A group of epoch 0, whose file names no versions.
      *
-     * @param executed the version that has executed its log here; if it is null or gone, the oldest runs
+     * @param executed the version that has executed its log here; if it is null, the oldest runs
+     * @param kept whether that version stays although this node lacks it. Another one could execute the last entries of
+     *     the epoch differently from the other members. Otherwise the oldest runs, if the log allows it
      */
-    GroupDefinition inFirstEpoch(GroupEntry group, Settings agreed, @Nullable String executed) {
+    GroupDefinition inFirstEpoch(GroupEntry group, Settings agreed, @Nullable String executed, boolean kept) {
         List<String> versions = new ArrayList<>();
         if (group.services().isEmpty()) {
             List<String> hosted = List.copyOf(versionsOf(group.name()).keySet());
             versions.add(hosted.stream()
                     .filter(version -> version.replace('\n', ' ').equals(executed))
                     .findFirst()
-                    .orElse(hosted.get(0)));
+                    .orElse(kept && executed != null ? executed : hosted.get(0)));
         }
         for (String service : group.services()) {
             List<String> offered = ofServices(() -> services().versions(service));
-            versions.add(offered.stream()
-                    .filter(version -> offered.size() > 1 && isPartOf(executed, service, version, agreed))
-                    .findFirst()
-                    .orElse(offered.get(0)));
+            String part = executed == null ? null : partOf(executed, service);
+            versions.add(
+                    part == null
+                            ? offered.get(0)
+                            : offered.stream()
+                                    .filter(version ->
+                                            part.equals(partOf(versionUnder(agreed, service, version), service)))
+                                    .findFirst()
+                                    // A version may go on with the settings that it depends on, and these may be
+                                    // edited.
+                                    .or(() -> offered.stream()
+                                            .filter(version -> (part + " ").startsWith(version + " "))
+                                            .findFirst())
+                                    .orElse(kept ? part : offered.get(0)));
         }
         return new GroupDefinition(group.id(), group.name(), group.services(), versions, 0);
     }
 
-    private boolean isPartOf(@Nullable String executed, String service, String version, Settings agreed) {
-        String part = ofServices(() -> services()
+    private String versionUnder(Settings agreed, String service, String version) {
+        return ofServices(() -> services()
                 .mount(List.of(service), List.of(version), ConfigKeys.limits(agreed), agreed)
-                .version());
-        return executed != null && (", " + executed + ", ").contains(", " + part + ", ");
+                .version()
+                .replace('\n', ' '));
+    }
+
+    /** The version of one service within that of a group, such as "counter 2, lock 2". */
+    private static @Nullable String partOf(String ofGroup, String service) {
+        return Stream.of(ofGroup.split(", ", -1))
+                .filter(part -> part.startsWith(service + " "))
+                .map(part -> part.substring(service.length() + 1))
+                .findFirst()
+                .orElse(null);
     }
 
     /** The machines of {@code group}. Refuses a version that this node lacks, and names it. */

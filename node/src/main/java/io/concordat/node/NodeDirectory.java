@@ -66,7 +66,7 @@ record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
     NodeKeys check(MachineCatalog machines) throws StartRefused, IOException {
         EpochHistory known = epochs.known();
         Configuration newest = known.configuration();
-        newest = newest == null ? NodeEpochs.first(epochs.first(), machines, null) : newest;
+        newest = newest == null ? NodeEpochs.first(epochs.first(), machines, null, false) : newest;
         ConfigurationChecks.ofStart(newest);
         HeapBudget.check(newest.settings(), newest.groups().size(), own.heapBytes());
         for (GroupDefinition group : newest.groups()) {
@@ -133,7 +133,7 @@ record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         Security security = cluster.tls() ? Security.tls(key, trust) : Security.insecure(key.publicKey());
         SortedMap<String, String> agreed = cluster.agreed();
         agreed.put(NettyTransport.ENGINE, ExecutionRules.REVISION + (migrated ? OriginFile.REVISION_SUFFIX : ""));
-        agreed.put(NettyTransport.MACHINES, versions(first, machines));
+        agreed.put(NettyTransport.MACHINES, epochs.known().epoch() == 0 ? versions(first, machines) : "none");
         return new NettyTransport(
                 new NettyTransport.Config(
                         self.node(),

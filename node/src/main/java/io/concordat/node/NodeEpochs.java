@@ -65,12 +65,17 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
         this.firstFeed = new ChangeFeed(ConfigKeys.bytes(parts.own(), "changes.kept-bytes"));
     }
 
-    /** Epoch 0 with the versions that have executed the logs of {@code disk}; without one, with the oldest. */
-    static Configuration first(ClusterFile file, MachineCatalog machines, @Nullable Disk disk) throws StorageException {
+    /**
+     * Epoch 0 with the versions that have executed the logs of {@code disk}; without one, with the oldest.
+     *
+     * @param mayHaveEnded whether the node has agreed to a change or heard of one
+     */
+    static Configuration first(ClusterFile file, MachineCatalog machines, @Nullable Disk disk, boolean mayHaveEnded)
+            throws StorageException {
         List<GroupDefinition> groups = new ArrayList<>();
         for (GroupEntry group : file.groups()) {
             String executed = disk == null ? null : ExecutedVersion.of(disk, group.id());
-            groups.add(machines.inFirstEpoch(group, file.settings(), executed));
+            groups.add(machines.inFirstEpoch(group, file.settings(), executed, mayHaveEnded));
         }
         return Configuration.first(
                 file.roster(),

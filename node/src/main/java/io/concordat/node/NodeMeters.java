@@ -75,6 +75,7 @@ final class NodeMeters {
             Condition.DISK_FULL,
             Condition.STATES_DIFFER,
             Condition.MACHINE_BLOCKED,
+            Condition.REMOVED,
             Condition.FAILED);
 
     /** From 100 microseconds to 50 seconds. Micrometer's own choice has about 70 buckets for each timer. */
@@ -84,7 +85,6 @@ final class NodeMeters {
             .mapToObj(Duration::ofNanos)
             .toArray(Duration[]::new);
 
-    private final HostSetup setup;
     private final ReplicaHost host;
     private final MeterRegistry registry;
     private final Tags ofNode;
@@ -93,11 +93,10 @@ final class NodeMeters {
     private final Map<Integer, Map<String, Meter>> figures = new TreeMap<>();
 
     NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry) {
-        this.setup = setup;
         this.host = host;
         this.registry = registry;
         this.ofNode = Tags.of("node", Integer.toString(setup.self()));
-        int any = HostedNode.groups(setup).firstKey();
+        int any = host.groups().firstKey();
         OF_THE_NODE.forEach(metric -> fixed.add(register(metric, any, ofNode)));
         for (String reason : host.metrics(any).getWireMap().keySet()) {
             Metric refused = counter(
@@ -171,7 +170,7 @@ final class NodeMeters {
 
     /** Adds new groups and the new figures of the state machines, and removes those that they no longer report. */
     void refresh() {
-        HostedNode.groups(setup).forEach((id, group) -> {
+        host.groups().forEach((id, group) -> {
             Map<String, Meter> known = figures.get(id);
             if (known == null) {
                 known = new TreeMap<>();

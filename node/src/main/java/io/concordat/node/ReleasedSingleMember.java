@@ -11,6 +11,7 @@ import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
 import io.concordat.storage.DataDirectory;
@@ -23,26 +24,30 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A group of one of an earlier release began its logs in epoch 1. Such a log equals that of a group which a change has
- * added in epoch 1. So the member signs that change itself, and no entry is rewritten. The directory is converted only
- * when it must change; until then the earlier release can open it.
+ * A group of one of an earlier release began its logs in epoch 1. So the member certifies that epoch 0 has ended
+ * without an entry, and no entry is rewritten. The directory is converted only when it must change; until then the
+ * earlier release can open it.
  */
 final class ReleasedSingleMember {
     private ReleasedSingleMember() {}
 
-    static EpochHistory history(LocalCluster cluster, Configuration first) {
-        Configuration next = first.next();
-        for (GroupDefinition group : first.groups()) {
-            next = next.withGroup(new GroupDefinition(group.id(), group.name(), List.of(), group.versions(), 1));
-        }
+    /** {@code next}: the configuration of epoch 1. */
+    static EpochHistory history(LocalCluster cluster, Configuration next, int group) {
         Handover handover = new Handover(
-                new GroupContext(cluster.id(), 0, 0), 1, Hash.ZERO, 0, next.roster(), next.digest(), new TreeMap<>());
+                new GroupContext(cluster.id(), group, 0),
+                0,
+                Hash.ZERO,
+                0,
+                next.roster(),
+                next.digest(),
+                new TreeMap<>());
         Ed25519Signer signer =
                 new Ed25519Signer(cluster.key(SingleMemberFile.MEMBER).seed());
         HandoverCertificate certificate = new HandoverCertificate(
                 handover, new TreeMap<>(Map.of(SingleMemberFile.MEMBER, signer.sign(handover.signedBytes()))));
         try {
-            return new EpochHistory(cluster.id(), first.roster())
+            return new EpochHistory(cluster.id(), next.roster())
+                    .forGroup(group, 0)
                     .extend(new EpochUpdate(List.of(certificate), next), new Ed25519Verifier());
         } catch (MalformedException e) {
             throw new IllegalStateException("the only member has signed it", e);
@@ -52,13 +57,13 @@ final class ReleasedSingleMember {
     /** {@code closed} has run on {@code home}, so its configuration has the rules under which the logs are executed. */
     static void convert(Path home, LocalMember closed) throws IOException {
         LocalCluster cluster = closed.local.cluster();
-        if (cluster.genesisEpoch() > 0) {
-            throw new IOException(home + " was made by an earlier release, and cannot change");
-        }
         Configuration configuration = closed.newest();
         DataDirectory data = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), SingleMemberFile.MEMBER);
         try (RocksDisk disk = RocksDisk.open(data, true, 0, fresh -> {})) {
             data.markChanging();
+            for (GroupDefinition group : configuration.groups()) {
+                EpochRecords.declareEntered(disk, history(cluster, configuration, group.id()));
+            }
             EpochsFile.write(data.path(), closed.history());
             DurableFiles.sync(data.path());
             // Last: until now a start ignores all of this, and converts again.

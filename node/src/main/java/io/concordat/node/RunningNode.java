@@ -108,7 +108,7 @@ public final class RunningNode extends HostedNode {
         try {
             DataDirectory data = directory.lock();
             disk = directory.openDisk(data);
-            Configuration first = NodeEpochs.first(directory.epochs().first(), catalog, disk);
+            Configuration first = NodeEpochs.first(directory.epochs().first(), catalog, disk, data.changing());
             transport = directory.transport(first, catalog, keys, data.migrated());
             transport.bind();
             NodeParts parts = new NodeParts(
@@ -146,6 +146,7 @@ public final class RunningNode extends HostedNode {
     }
 
     private void openFronts() throws StartRefused {
+        epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
             http = HttpPort.open(this, directory.own().settings());
             epochs.fronts.follow(this, this::cluster);

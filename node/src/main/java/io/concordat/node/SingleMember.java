@@ -126,7 +126,10 @@ final class SingleMember {
         }
         try {
             if (!local.changes()) {
-                known = ReleasedSingleMember.history(cluster, NodeEpochs.first(local.first(), machines, disk));
+                known = ReleasedSingleMember.history(
+                        cluster,
+                        NodeEpochs.first(local.first(), machines, disk, false).next(),
+                        0);
             }
         } catch (IOException | RuntimeException | Error e) {
             NodeShutdown.closeEach(disk::abandon);

@@ -246,7 +246,7 @@ public final class TestCluster implements AutoCloseable {
     /** A member that was stopped while a group was added learns of it later. */
     private static List<Node> hosting(List<Node> nodes, String group) {
         return nodes.stream()
-                .filter(node -> node.configuration().group(group).isPresent())
+                .filter(node -> ((HostedNode) node).host.groups().containsValue(group))
                 .toList();
     }
 

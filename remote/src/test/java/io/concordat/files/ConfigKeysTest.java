@@ -25,6 +25,60 @@ class ConfigKeysTest {
                 .isEqualTo(2 << 20);
     }
 
+    /** A file of epoch 0 leaves its defaults out, and its log was executed under them. */
+    @Test
+    void theDefaultsOfReleasedKeysNeverChange() {
+        assertThat(ConfigKeys.explicit(Settings.NONE).values().entrySet())
+                .map(entry -> entry.getKey() + "=" + entry.getValue())
+                .contains(
+                        "limits.batch-bytes=1MiB",
+                        "limits.bundle-bytes=256KiB",
+                        "limits.bundle-commands=1000",
+                        "limits.client-frame-bytes=1MiB",
+                        "limits.connection-outbound-bytes=8MiB",
+                        "limits.connections=1024",
+                        "limits.connections-per-client=64",
+                        "limits.entry-cache-bytes=64MiB",
+                        "limits.half-open-connections=64",
+                        "limits.handshakes-per-second=128",
+                        "limits.hello-bytes=4KiB",
+                        "limits.name-bytes=256B",
+                        "limits.outbound-bytes=64MiB",
+                        "limits.peer-frame-bytes=4MiB",
+                        "limits.peer-window-bytes=8MiB",
+                        "limits.pending-bytes=32MiB",
+                        "limits.pending-reads=10000",
+                        "limits.receiving-bytes=32MiB",
+                        "limits.session-event-bytes=1MiB",
+                        "limits.session-life-seconds=2592000",
+                        "limits.session-pending-bytes=1MiB",
+                        "limits.session-reply-bytes=4MiB",
+                        "limits.sessions=100000",
+                        "limits.sessions-per-client=50000",
+                        "limits.state-bytes=256MiB",
+                        "limits.state-bytes-per-client=128MiB",
+                        "pbft.checkpoint-interval=64",
+                        "pbft.request-timeout=2s",
+                        "raft.election-timeout=500ms",
+                        "raft.lease=false",
+                        "raft.max-clock-drift=10000",
+                        "signatures=true",
+                        "snapshot.every-bytes=64MiB",
+                        "snapshot.every-commands=200000",
+                        "snapshot.trailing-log=256MiB",
+                        "snapshot.transfer-rate=64MiB",
+                        "snapshot.write-rate=128MiB",
+                        "tls=true");
+    }
+
+    @Test
+    void equalSettingsAreWrittenOutAlike() {
+        Settings spelled = Settings.of(Map.of(
+                "raft.election-timeout", "0.5s", "limits.state-bytes", "256m", "tls", "TRUE", "jvm.heap", "1GiB"));
+        assertThat(ConfigKeys.explicit(spelled)).isEqualTo(ConfigKeys.explicit(Settings.NONE));
+        assertThat(ConfigKeys.explicit(spelled).values()).doesNotContainKeys("protocol", "raft.heartbeat-interval");
+    }
+
     @Test
     void aValueOutOfItsBoundsIsRefusedWithThem() {
         ConfigKey threads = ConfigKeys.named("net.io-threads");

@@ -168,9 +168,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Whether {@link #markChanging} was ever called. */
+    public boolean changing() {
+        return identity.format() >= Identity.CHANGING;
+    }
+
     /** From now on, releases that know no epochs refuse the directory. Synced when it returns. */
     public void markChanging() throws IOException {
-        if (identity.format() < Identity.CHANGING) {
+        if (!changing()) {
             raise(migrated() ? Identity.MIGRATED_CHANGING : Identity.CHANGING);
             LOG.info("{} may hold changes of the cluster from now on. Earlier releases cannot open it any more", path);
         }

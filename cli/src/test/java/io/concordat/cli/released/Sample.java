@@ -99,9 +99,12 @@ final class Sample implements AutoCloseable {
     }
 
     Node startAlone() throws StartRefused {
-        return start(Concordat.node(directory)
-                .raft("a=127.0.0.1:7400")
-                .host("notes", Notes::new)
+        return startWithOwnGroups(Concordat.node(directory).raft("a=127.0.0.1:7400"));
+    }
+
+    /** With the groups of a group of one. */
+    Node startWithOwnGroups(NodeBuilder builder) throws StartRefused {
+        return start(builder.host("notes", Notes::new)
                 .host("main", () -> ServiceCatalog.onClassPath().mount(List.of("counter", "lock"), Limits.DEFAULTS)));
     }
 

@@ -63,7 +63,10 @@ public record Handover(
                 Roster.decode(in),
                 hash(in),
                 ready(in));
-        if (decoded.ended.epoch() < 0 || decoded.index < 1 || decoded.clusterNanos < 0) {
+        // Epoch 0 is empty in a cluster that began as a group of one of an earlier release.
+        if (decoded.ended.epoch() < 0
+                || decoded.index < (decoded.ended.epoch() == 0 ? 0 : 1)
+                || decoded.clusterNanos < 0) {
             throw new MalformedException("a handover of epoch " + decoded.ended.epoch() + " at " + decoded.index);
         }
         return decoded;

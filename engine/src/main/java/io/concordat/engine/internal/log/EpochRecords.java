@@ -14,6 +14,7 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier;
+import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.protocol.LogStart;
@@ -93,6 +94,18 @@ public final class EpochRecords {
         }
     }
 
+    /** Records that a closed log, which began in the newest epoch of {@code history}, is in that epoch. Blocks. */
+    public static void declareEntered(Disk disk, EpochHistory history) throws StorageException {
+        Awaited written = new Awaited();
+        disk.store()
+                .write(
+                        epochs(history, 0).stream()
+                                .map(put -> RecordLog.put(history.group(), put))
+                                .toList(),
+                        written);
+        written.await("writing the epoch of a log");
+    }
+
     /** The first entry of the newest epoch: its voters, in term 0. All members write the same bytes. */
     public static LogEntry first(EpochHistory history) {
         long epoch = history.epoch();
@@ -113,14 +126,7 @@ public final class EpochRecords {
      * are stored, void entries and the votes of the old protocol are deleted, and the first entry is appended.
      */
     public static List<RecordOp> enter(EpochHistory history, long stored) {
-        List<RecordOp> ops = new ArrayList<>();
-        for (long epoch = Math.max(stored, history.since()) + 1; epoch <= history.epoch(); epoch++) {
-            ops.add(record(
-                    2 * epoch, history.into(epoch).encode(new ByteWriter(1_024)).toBytes()));
-        }
-        ops.add(record(
-                2 * history.epoch() + 1,
-                Objects.requireNonNull(history.configuration()).encode()));
+        List<RecordOp> ops = new ArrayList<>(epochs(history, stored));
         LogEntry first = first(history);
         OF_ENTRIES.forEach(kind -> ops.add(new RecordOp.Delete(kind, first.index(), Long.MAX_VALUE)));
         ops.add(new RecordOp.Delete(RecordKind.OWN_MESSAGE, 0, Long.MAX_VALUE));
@@ -148,7 +154,19 @@ public final class EpochRecords {
                 .toList();
     }
 
-    private static RecordOp record(long index, Bytes payload) {
+    private static List<RecordOp.Put> epochs(EpochHistory history, long stored) {
+        List<RecordOp.Put> ops = new ArrayList<>();
+        for (long epoch = Math.max(stored, history.since()) + 1; epoch <= history.epoch(); epoch++) {
+            ops.add(record(
+                    2 * epoch, history.into(epoch).encode(new ByteWriter(1_024)).toBytes()));
+        }
+        ops.add(record(
+                2 * history.epoch() + 1,
+                Objects.requireNonNull(history.configuration()).encode()));
+        return ops;
+    }
+
+    private static RecordOp.Put record(long index, Bytes payload) {
         return new RecordOp.Put(new RecordKey(RecordKind.EXECUTION_RULES, index), 0, Hash.ZERO, payload);
     }
 }

@@ -184,12 +184,16 @@ final class LogContents {
             return;
         }
         Hash found = first.hash();
+        // Not that of the setup if epoch 0 has no entries.
+        GroupContext context = setup.contextAt(1);
+        long epoch = context.equals(setup.context()) ? setup.genesis().epoch() : context.epoch();
+        Membership members = new Membership(epoch, setup.genesis().members(), List.of());
         // Data format 1 also stored the keys of clients, which may have changed since.
         Membership stored = first.batch().membership();
         boolean sameMembers = stored != null
                 && !stored.clientKeys().isEmpty()
-                && stored.withoutClients().equals(setup.genesis().withoutClients());
-        Hash expected = LogChain.genesis(setup.context(), setup.genesis()).hash();
+                && stored.withoutClients().equals(members);
+        Hash expected = LogChain.genesis(context, members).hash();
         if (!sameMembers && !found.equals(expected)) {
             throw new StorageException(
                     ErrorCode.WRONG_CONFIGURATION,
