@@ -63,6 +63,11 @@ public record ProtocolStart(
 
     /** The first entry of the epoch. It holds the configuration, is equal at all members, and needs no agreement. */
     public long firstIndex() {
+        return firstIndex(settings);
+    }
+
+    /** As {@link #firstIndex()}, from the settings of a start or of a {@link ProtocolFactory.SignatureContext}. */
+    public static long firstIndex(Settings settings) {
         return settings.number(FIRST_INDEX, 1, 1, Long.MAX_VALUE);
     }
 

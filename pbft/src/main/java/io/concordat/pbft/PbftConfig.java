@@ -9,6 +9,7 @@ import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
+import io.concordat.protocol.ProtocolStart;
 import java.util.List;
 
 /**
@@ -47,14 +48,10 @@ record PbftConfig(
     private static final int FRAME_HEADER = 1_024;
 
     static PbftConfig of(Settings settings, Limits limits) {
-        return of(settings, limits, 1);
-    }
-
-    static PbftConfig of(Settings settings, Limits limits, long firstIndex) {
         int every = checkpointEvery(settings);
         long request = settings.durationNanos("pbft.request-timeout", "2s");
         return new PbftConfig(
-                firstIndex,
+                ProtocolStart.firstIndex(settings),
                 request,
                 request << MAX_DOUBLINGS,
                 Math.min(BEAT_NANOS, request / 4),

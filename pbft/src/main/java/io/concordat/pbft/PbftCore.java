@@ -57,7 +57,7 @@ final class PbftCore {
         this.self = start.self();
         this.context = start.context();
         this.quorums = Quorums.of(start.members());
-        this.config = PbftConfig.of(start.settings(), start.limits(), start.firstIndex());
+        this.config = PbftConfig.of(start.settings(), start.limits());
         this.handedOver = start.firstLeader() != 0;
         this.limits = start.limits();
         this.guard = new SigningGuard(signer, context, self);

@@ -203,7 +203,7 @@ final class Replica extends ReplicaLoop {
                 keys::maySend,
                 setup.signing(),
                 setup.genesis(),
-                setup.settings());
+                ProtocolStart.ofEpoch(setup.settings(), context.boundary().index() + 1, 0));
         return new PeerTraffic.Gate(
                 context.groupContext(),
                 keys,

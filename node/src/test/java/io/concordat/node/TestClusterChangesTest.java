@@ -1,0 +1,63 @@
+package io.concordat.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.client.ClientException;
+import io.concordat.services.counter.CounterClient;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A user's test changes its cluster. */
+class TestClusterChangesTest {
+    @Test
+    void aClusterOfOneGrowsSwitchesItsProtocolAndLosesItsFounder() {
+        try (TestCluster cluster =
+                TestCluster.raft(1).host("g", () -> new Ticker("1", 50)).start()) {
+            assertThat(send(cluster, "g")).startsWith("1 ");
+            assertThatThrownBy(() -> cluster.set("protocol", "pbft"))
+                    .isInstanceOf(ClientException.class)
+                    .hasMessageContaining("at least 4 voters");
+            for (int member = 2; member <= 5; member++) {
+                assertThat(cluster.addMember()).isEqualTo(member);
+            }
+            cluster.set("protocol", "pbft");
+            assertThat(send(cluster, "g")).startsWith("2 ");
+            cluster.removeMember(1);
+            cluster.stop(2);
+
+            assertThat(send(cluster, "g")).startsWith("3 ");
+            assertThat(cluster.members()).containsExactly(2, 3, 4, 5);
+            assertThat(cluster.node(5).configuration()).isEqualTo(cluster.configuration());
+            assertThat(cluster.configuration().roster().protocol()).isEqualTo("pbft");
+        }
+    }
+
+    @Test
+    void aMemberThatWasStoppedCatchesUpWithSettingsServicesAndGroups() throws Exception {
+        try (TestCluster cluster = TestCluster.raft(3).services("lock").start()) {
+            assertThatThrownBy(() -> cluster.addGroup("later")).hasMessageContaining("group 'later'");
+            assertThatThrownBy(() -> cluster.set("client.timeout", "1s")).hasMessageContaining("node.toml");
+            cluster.deploy("later", List.of(Tally::new));
+            cluster.addGroup("later");
+            cluster.set("services", "counter");
+            cluster.stop(3);
+            cluster.set("limits.name-bytes", "16");
+            cluster.set("raft.lease", "true");
+            assertThat(send(cluster, "later")).isEqualTo("1");
+            cluster.start(3);
+            cluster.removeMember(1);
+
+            assertThat(send(cluster, "later")).isEqualTo("2");
+            CounterClient counters = CounterClient.of(cluster.node(3).group("main"));
+            assertThat(counters.add("short", 1).get().orThrow()).isEqualTo(1);
+            assertThatThrownBy(() -> counters.add("n".repeat(17), 1).get().orThrow())
+                    .hasMessageContaining("16");
+        }
+    }
+
+    private static String send(TestCluster cluster, String group) {
+        return cluster.group(group).submit(Bytes.utf8("x")).join().orThrow().toUtf8();
+    }
+}
