@@ -15,6 +15,19 @@ class ClusterTimeTest {
     private record Decided(long nanos, long received, long at) {}
 
     @Test
+    void tenHandoversGainNoTime() {
+        long agreed = 1_000_000_000;
+        long now = 0;
+        for (int epoch = 0; epoch < 10; epoch++) {
+            ClusterTime next = new ClusterTime(agreed, now);
+            next.continued(now);
+            now += 20_000_000;
+            agreed = next.limit(now);
+        }
+        assertThat(agreed - 1_000_000_000).isBetween(now, now + now / 100);
+    }
+
+    @Test
     void F03_clusterTimeAdvancesByAtMostOneSurplusBetweenAnyTwoBatches() {
         Random random = new Random(3);
         for (int run = 0; run < 300; run++) {

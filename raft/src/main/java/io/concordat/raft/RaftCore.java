@@ -86,7 +86,7 @@ final class RaftCore {
     }
 
     Membership members() {
-        return log.configurations.current();
+        return log.members;
     }
 
     long now() {

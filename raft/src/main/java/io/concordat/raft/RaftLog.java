@@ -8,7 +8,6 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart;
-import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.ProtocolStart.TermRun;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.StepOutput;
@@ -26,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class RaftLog {
     final TermIndex terms;
     final EntryCache cache;
-    final Configurations configurations;
+    /** They never change: a change of members ends the epoch, and this instance with it. */
+    final Membership members;
+
     final WriteTracker writes;
     private final StepOutput out;
     private final long genesisEpoch;
@@ -48,7 +49,7 @@ final class RaftLog {
         this.startTail = start.tail();
         this.terms = new TermIndex(boundary, tail.index(), start.terms());
         this.cache = new EntryCache(tail.index(), config.cacheBytes());
-        this.configurations = new Configurations(start.configurations());
+        this.members = start.members();
         this.writes = new WriteTracker(tail.index(), start.nextIoSeq());
         this.lastProposedNanos = start.lastProposedNanos();
         // Entry 1 is the configuration that every member wrote itself: committed by construction.
@@ -101,10 +102,7 @@ final class RaftLog {
         stagedFrom = Math.min(stagedFrom, entry.index());
         terms.append(entry.index(), entry.term());
         cache.append(entry, writes.durable());
-        Membership membership = entry.batch().membership();
-        if (membership != null) {
-            configurations.append(entry.index(), membership);
-        }
+
         lastProposedNanos = entry.batch().proposedNanos();
         appendedBytes += entry.size();
         tail = new LogTail(entry.term(), entry.index(), entry.hash());
@@ -142,7 +140,7 @@ final class RaftLog {
         writes.overwrite(from);
         terms.truncate(from);
         cache.truncate(from);
-        configurations.truncate(from);
+
         LogEntry last = cache.find(from - 1);
         Hash hash = from == boundary.index() + 1 ? boundary.hash() : last == null ? Hash.ZERO : last.hash();
         tail = new LogTail(terms.at(from - 1), from - 1, hash);
@@ -183,11 +181,11 @@ final class RaftLog {
     void compact(LogTail to, SnapshotMark mark) {
         Invariant.check(mark.index() <= commit, "a snapshot at %d marked, commit is %d", mark.index(), commit);
         Invariant.check(to.index() <= mark.index(), "compacted to %d for a snapshot at %d", to.index(), mark.index());
-        out.write(new LogStart(to, configurations.at(to.index()), genesisEpoch, mark).toRecord());
+        out.write(new LogStart(to, members, genesisEpoch, mark).toRecord());
         if (to.index() > boundary.index()) {
             out.write(new RecordOp.Delete(RecordKind.BATCH, boundary.index() + 1, to.index() + 1));
             terms.compact(to);
-            configurations.compact(to.index());
+
             boundary = to;
         }
         snapshot = mark;
@@ -208,7 +206,7 @@ final class RaftLog {
         writes.overwrite(1);
         terms.restart(position);
         cache.restart(position.index());
-        configurations.restart(position.index(), mark.membership());
+
         lastProposedNanos = mark.clusterNanos();
         boundary = position;
         snapshot = mark;
@@ -250,51 +248,6 @@ final class RaftLog {
             at++;
         }
         return !entries.isEmpty();
-    }
-
-    /** The active configuration is a function of the log: the last one in it, committed or not (paper §6). */
-    static final class Configurations {
-        private final List<ConfigurationAt> list;
-
-        Configurations(List<ConfigurationAt> fromLog) {
-            Invariant.check(!fromLog.isEmpty(), "a log holds a configuration from its first entry on");
-            list = new ArrayList<>(fromLog);
-        }
-
-        Membership current() {
-            return list.get(list.size() - 1).membership();
-        }
-
-        void append(long index, Membership membership) {
-            list.add(new ConfigurationAt(index, membership));
-        }
-
-        /** The configuration in force at {@code index}. */
-        Membership at(long index) {
-            Membership found = list.get(0).membership();
-            for (ConfigurationAt each : list) {
-                found = each.index() <= index ? each.membership() : found;
-            }
-            return found;
-        }
-
-        void compact(long boundary) {
-            while (list.size() > 1 && list.get(1).index() <= boundary) {
-                list.remove(0);
-            }
-        }
-
-        void restart(long boundary, Membership membership) {
-            list.clear();
-            append(boundary, membership);
-        }
-
-        /** Removes what an overwritten suffix had installed. The first one is committed by construction. */
-        void truncate(long from) {
-            while (list.size() > 1 && list.get(list.size() - 1).index() >= from) {
-                list.remove(list.size() - 1);
-            }
-        }
     }
 
     /** The term of every entry, run-length coded: it grows with the number of leaders, not of entries. */

@@ -2,10 +2,6 @@ package io.concordat.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.batch.Batch;
-import io.concordat.batch.LogEntry;
-import io.concordat.batch.LogEntry.LogChain;
-import io.concordat.config.Membership;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
@@ -17,7 +13,6 @@ import io.concordat.raft.RaftMessage.PreVote;
 import io.concordat.raft.RaftMessage.PreVoteReply;
 import io.concordat.raft.RaftMessage.RequestVote;
 import io.concordat.raft.RaftMessage.VoteReply;
-import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -275,14 +270,14 @@ class ElectionRulesTest {
 
     @Test
     void R20_R25_aReplicaOutsideTheConfigurationStartsNoElection() {
-        Bench b = new Bench(3, new Recovery.Intact(), 0);
-        Membership others = new Membership(1, Fixtures.members(4).members().subList(1, 4), List.of());
-        List<LogEntry> chain = Bench.chain(1);
-        chain.add(LogChain.append(chain.get(1).hash(), 1, Batch.configuration(3, 2_000, 0, others), Fixtures.CONTEXT));
-        b.receive(2, Bench.append(1, chain, 2, 3, 1));
-        b.tick(400);
-        assertThat(b.sent(PreVote.class)).isEmpty();
-        assertThat(b.replica.role()).isEqualTo(Role.FOLLOWER);
+        TestCluster three = new TestCluster(3, 5);
+        TestReplica outside = new TestReplica(three, 4);
+        outside.start(new Recovery.Intact());
+        for (int i = 0; i < 400; i++) {
+            three.now += TestCluster.TICK;
+            outside.step(new Event.Tick());
+            assertThat(outside.role()).isEqualTo(Role.FOLLOWER);
+        }
     }
 
     @Test

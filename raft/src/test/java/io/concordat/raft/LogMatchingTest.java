@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProtocolStart.TermRun;
-import io.concordat.raft.RaftLog.Configurations;
 import io.concordat.raft.RaftLog.TermIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,20 +86,6 @@ class LogMatchingTest {
             }
             assertThat(probes).isLessThanOrEqualTo(Math.min(leader.runs(), follower.runs()) + 2);
         }
-    }
-
-    @Test
-    void configurationsAreAFunctionOfTheLog() {
-        Configurations c = new Configurations(Fixtures.genesis(3));
-        c.append(5, Fixtures.members(4));
-        c.append(9, Fixtures.members(5));
-        assertThat(c.current().members()).hasSize(5);
-        c.truncate(9);
-        assertThat(c.current().members()).hasSize(4);
-        c.truncate(2);
-        assertThat(c.current().members()).hasSize(3);
-        c.truncate(1);
-        assertThat(c.current().members()).as("committed by construction").hasSize(3);
     }
 
     @Test

@@ -2,9 +2,7 @@ package io.concordat.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
-import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.Protocol.Role;
@@ -129,62 +127,6 @@ class RaftPaperTest {
             assertThat(c.at(2).disk.log.values()).containsExactlyElementsOf(held);
             c.run(15);
             assertThat(c.at(2).applied).hasSize(4);
-        }
-    }
-
-    @Nested
-    class Section6_ConfigurationInTheLog {
-        private final List<LogEntry> grown = grownToFive();
-
-        private List<LogEntry> grownToFive() {
-            List<LogEntry> chain = Bench.chain(1);
-            Batch five = Batch.configuration(3, 2_000, 0, Fixtures.members(5));
-            chain.add(LogChain.append(chain.get(1).hash(), 1, five, Fixtures.CONTEXT));
-            return chain;
-        }
-
-        /** A group of three, and two more machines that do not belong to it yet. */
-        private Bench threeAmongFive() {
-            Bench b = new Bench(3);
-            b.cluster.replicas.put(4, new TestReplica(b.cluster, 4));
-            b.cluster.replicas.put(5, new TestReplica(b.cluster, 5));
-            return b;
-        }
-
-        @Test
-        void theNewestConfigurationIsActiveBeforeItIsCommitted() {
-            Bench b = threeAmongFive();
-            b.receive(2, Bench.append(1, grown, 2, 3, 1));
-            assertThat(b.replica.commit()).isEqualTo(1);
-            b.becomeCandidate();
-            b.receive(2, new VoteReply(b.replica.term(), 1, true));
-            assertThat(b.replica.role())
-                    .as("two of three are a majority, two of five are not")
-                    .isEqualTo(Role.CANDIDATE);
-            b.receive(5, new VoteReply(b.replica.term(), 1, true));
-            assertThat(b.replica.role()).isEqualTo(Role.LEADER);
-        }
-
-        @Test
-        void aRestartReadsTheConfigurationFromTheLog() {
-            Bench b = threeAmongFive();
-            b.replica.crash();
-            grown.forEach(e -> b.replica.disk.log.put(e.index(), e));
-            b.replica.disk.hardState = new HardState(1, 0);
-            b.replica.start(INTACT);
-            b.becomeCandidate();
-            b.receive(2, new VoteReply(b.replica.term(), 1, true));
-            assertThat(b.replica.role()).isEqualTo(Role.CANDIDATE);
-        }
-
-        @Test
-        void aRemovedConfigurationIsNoLongerActive() {
-            Bench b = threeAmongFive();
-            b.receive(2, Bench.append(1, grown, 2, 3, 1));
-            b.receive(3, Bench.append(2, Bench.chain(1, 2), 3, 3, 1));
-            b.becomeCandidate();
-            b.receive(2, new VoteReply(b.replica.term(), 1, true));
-            assertThat(b.replica.role()).as("two of three again").isEqualTo(Role.LEADER);
         }
     }
 

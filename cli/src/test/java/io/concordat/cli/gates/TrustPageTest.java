@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.Descriptor;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.batch.GroupContext;
+import io.concordat.batch.LogEntry;
+import io.concordat.change.Roster;
 import io.concordat.crypto.wire.EnvelopeWire;
+import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.pbft.PbftMessage;
@@ -39,7 +43,13 @@ class TrustPageTest {
 
     @Test
     void everyFieldThatIsSentIsExplained() throws IOException {
-        List.of(PbftMessage.class, SnapshotMessage.class, PeerHello.class, Question.class, ProofFrames.Reply.class)
+        List.of(
+                        PbftMessage.class,
+                        SnapshotMessage.class,
+                        EpochMessage.class,
+                        PeerHello.class,
+                        Question.class,
+                        ProofFrames.Reply.class)
                 .forEach(this::records);
         Arrays.stream(Bundle.class.getDeclaredClasses())
                 .filter(type -> type.getSimpleName().equals("Fields"))
@@ -74,7 +84,8 @@ class TrustPageTest {
             Arrays.stream(known.getPermittedSubclasses()).forEach(this::records);
         } else if (type instanceof Class<?> known
                 && known.isRecord()
-                && known != Batch.class
+                && !List.of(Batch.class, GroupContext.class, Roster.class, LogEntry.class)
+                        .contains(known)
                 && !known.getSimpleName().equals("Hash")) {
             for (RecordComponent field : known.getRecordComponents()) {
                 sent.add(known.getSimpleName() + "." + field.getName());

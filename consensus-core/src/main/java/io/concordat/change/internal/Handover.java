@@ -19,7 +19,8 @@ import java.util.TreeMap;
  * @param index of the last batch of the epoch; {@code hash} is that of its entry, {@code clusterNanos} its time
  * @param next who continues
  * @param configuration the digest of the next {@link Configuration}
- * @param ready the incarnations that have signed {@link Ready}, by node. They cannot have voted in the next epoch before
+ * @param ready the incarnations that have signed {@link Ready}, by node. They cannot have voted in the next epoch
+ *     before
  */
 public record Handover(
         GroupContext ended,

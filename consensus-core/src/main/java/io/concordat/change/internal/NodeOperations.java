@@ -14,7 +14,9 @@ public final class NodeOperations {
     /** A {@link Proposal}. The answer is {@link Ready}. NOT_READY may pass; the other refusals are final. */
     public static final int READY = 5;
 
-    /** No payload. The node stores a second private key and answers with the public one, the same until it is in use. */
+    /**
+     * No payload. The node stores a second private key and answers with the public one, the same until it is in use.
+     */
     public static final int NEW_KEY = 6;
 
     private NodeOperations() {}

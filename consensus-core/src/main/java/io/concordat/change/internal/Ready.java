@@ -5,7 +5,9 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 
-/** A member's statement that an administrator has asked for a {@link Proposal}, and that this start of it can run it. */
+/**
+ * A member's statement that an administrator has asked for a {@link Proposal}, and that this start of it can run it.
+ */
 public record Ready(int node, long incarnation, Bytes signature) {
     static final int LENGTH = 76;
 

@@ -103,7 +103,9 @@ public final class EpochExchange {
         }
     }
 
-    /** This node has collected a certificate. All others get it at once, because the group pauses until they have it. */
+    /**
+     * This node has collected a certificate. All others get it at once, because the group pauses until they have it.
+     */
     public void certified(HandoverCertificate certificate, Configuration next, long now) {
         EpochUpdate update = new EpochUpdate(List.of(certificate), next);
         links.connected().forEach(node -> links.send(node, new EpochMessage.Epochs(update)));

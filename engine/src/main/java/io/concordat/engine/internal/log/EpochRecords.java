@@ -134,7 +134,9 @@ public final class EpochRecords {
         return ops;
     }
 
-    /** The changes after which the log begins behind {@code snapshot}, which belongs to {@code epoch} or is its base. */
+    /**
+     * The changes after which the log begins behind {@code snapshot}, which belongs to {@code epoch} or is its base.
+     */
     public static List<RecordOp> beginAfter(SnapshotMark snapshot, long epoch) {
         List<RecordOp> ops = new ArrayList<>(deleteUpTo(snapshot.index()));
         ops.add(new LogStart(snapshot.id().position(), snapshot.membership(), epoch, snapshot).toRecord());

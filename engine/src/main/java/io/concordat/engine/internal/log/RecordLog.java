@@ -283,9 +283,9 @@ public final class RecordLog {
             Limits limits,
             long incarnation,
             @Nullable EpochHistory history) {
-        public LogSetup(
-                Disk disk, GroupContext context, Membership genesis, int self, Limits limits, long incarnation) {
-            this(disk, context, genesis, self, limits, incarnation, null);
+        /** For a start with this {@code incarnation}. */
+        public LogSetup startedAs(long start) {
+            return new LogSetup(disk, context, genesis, self, limits, start, history);
         }
 
         /** Entries of earlier epochs were accepted under other limits, so none apply any more. */
@@ -311,7 +311,7 @@ public final class RecordLog {
         }
 
         public LogSetup(Disk disk, GroupContext context, Membership genesis, int self, Limits limits) {
-            this(disk, context, genesis, self, limits, 0);
+            this(disk, context, genesis, self, limits, 0, null);
         }
 
         Owner owner() {

@@ -21,8 +21,8 @@ import java.util.List;
  * lost. Fills one slot of a {@link SlotFile}: magic u32, version u8, state lost and copied u8 (bits 0, 1), cluster 16,
  * group u32, node u32, sequence u64, boot counter u64, term u64, vote u32, last index u64, last term u64, last hash 32,
  * settled boot u64, number of own starts u8 and the incarnation u64 of each, file id u64, number of peers u8 and for
- * each node u32, boot counter u64, incarnation u64, signature 64, in version 2 the epoch u64, zeros, and CRC32C u32 in the last four bytes, over
- * the whole slot.
+ * each node u32, boot counter u64, incarnation u64, signature 64, in version 2 the epoch u64, zeros, and CRC32C u32 in
+ * the last four bytes, over the whole slot.
  *
  * @param sequence the later of two intact slots counts
  * @param stateLost the replica has lost its state and has not recovered from its peers yet

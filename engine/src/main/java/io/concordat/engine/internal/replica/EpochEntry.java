@@ -85,7 +85,7 @@ final class EpochEntry {
 
     boolean stateLost() {
         Replica replica = current.get();
-        return replica == null || replica.stopped ? stateLost : replica.stateLost();
+        return (replica == null || replica.stopped) ? stateLost : replica.stateLost();
     }
 
     void rolledBack(String reason) {

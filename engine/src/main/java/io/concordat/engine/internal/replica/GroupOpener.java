@@ -100,21 +100,21 @@ final class GroupOpener {
         long since = history.since();
         if (epochs instanceof FixedEpoch) {
             return new LogSetup(
-                    host.disk(),
-                    ReplicaStart.context(host, history.group()),
-                    host.genesis(),
-                    host.self(),
-                    host.limits(),
-                    incarnation);
+                            host.disk(),
+                            ReplicaStart.context(host, history.group()),
+                            host.genesis(),
+                            host.self(),
+                            host.limits())
+                    .startedAs(incarnation);
         }
         // The limits of this start may be those of a later epoch.
         return new LogSetup(
-                host.disk(),
-                history.context(since),
-                history.roster(since).membership(since),
-                host.self(),
-                EpochRecords.ANY_SIZE,
-                incarnation);
+                        host.disk(),
+                        history.context(since),
+                        history.roster(since).membership(since),
+                        host.self(),
+                        EpochRecords.ANY_SIZE)
+                .startedAs(incarnation);
     }
 
     private OpenedGroup open(GroupDefinition group, EpochHistory entered, long newest)

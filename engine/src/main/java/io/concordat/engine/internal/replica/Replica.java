@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of one group, for one epoch. Its loop takes events, steps the protocol and carries out the effects. Methods
- * are for any thread unless they are private or say otherwise.
+ * One member of one group, for one epoch. Its loop takes events, steps the protocol and carries out the effects.
+ * Methods are for any thread unless they are private or say otherwise.
  */
 final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);

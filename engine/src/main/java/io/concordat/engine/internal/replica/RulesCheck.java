@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * For epoch 0, whose rules come from files. Entries are executed again only under the rules of their first execution. Other rules are adopted when the state
- * holds every entry whose result depends on them. Entries up to then are removed from the log, so that members that
- * lack them get the state instead.
+ * For epoch 0, whose rules come from files. Entries are executed again only under the rules of their first execution.
+ * Other rules are adopted when the state holds every entry whose result depends on them. Entries up to then are removed
+ * from the log, so that members that lack them get the state instead.
  */
 final class RulesCheck {
     private static final Logger LOG = LoggerFactory.getLogger(RulesCheck.class);
@@ -108,10 +108,10 @@ final class RulesCheck {
             ExecutionRules before = ExecutionRules.decode(
                     found.payload().slice(Long.BYTES, found.payload().length() - Long.BYTES));
             if (!before.equals(rules)) {
-                throw refused(
-                        "this node stopped before it had saved the state of its first change, and must execute epoch 0 again ("
-                                + before.changeTo(rules)
-                                + "). Start it once with the old values, or empty its data directory");
+                throw refused("this node stopped before it had saved the state of its first change, and must"
+                        + " execute epoch 0 again ("
+                        + before.changeTo(rules)
+                        + "). Start it once with the old values, or empty its data directory");
             }
         }
     }

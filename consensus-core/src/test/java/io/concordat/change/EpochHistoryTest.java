@@ -1,0 +1,99 @@
+package io.concordat.change;
+
+import static io.concordat.change.Clusters.VERIFIER;
+import static io.concordat.change.Clusters.certificate;
+import static io.concordat.change.Clusters.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.HandoverCertificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class EpochHistoryTest {
+    private final Configuration zero = Clusters.first("raft", 3);
+    private final Configuration one = zero.next().withMember(member(4, false)).withoutMember(1);
+    private final Configuration two = one.next().withSetting("raft.lease", "true");
+    private final EpochHistory origin = new EpochHistory(Clusters.ID, zero.roster());
+
+    private static EpochHistory extend(EpochHistory known, Configuration newest, HandoverCertificate... certificates)
+            throws MalformedException {
+        Bytes sent = new EpochUpdate(List.of(certificates), newest).encode();
+        return known.extend(ByteReader.all(sent, EpochUpdate::decode), VERIFIER);
+    }
+
+    @Test
+    void eachCertificateIsSignedByTheVotersOfTheEpochBefore() throws Exception {
+        EpochHistory history = extend(origin, two, certificate(0, one, 1, 2), certificate(0, two, 2, 3));
+        assertThat(history.configuration()).isEqualTo(two);
+        assertThat(Stream.of(1L, 10L, 11L, 20L, 21L).map(history::epochAt)).containsExactly(0L, 0L, 1L, 1L, 2L);
+    }
+
+    @Test
+    void removedMembersLearnersAndMinoritiesProveNothing() throws Exception {
+        EpochHistory inOne = extend(origin, one, certificate(0, one, 1, 2));
+        for (HandoverCertificate forged :
+                List.of(certificate(0, two, 1, 2), certificate(0, two, 2, 4), certificate(0, two, 2))) {
+            assertThatThrownBy(() -> extend(inOne, two, forged)).isInstanceOf(MalformedException.class);
+        }
+    }
+
+    @Test
+    void onlyTheCertifiedConfigurationIsTaken() {
+        assertThatThrownBy(() -> extend(origin, one.withSetting("raft.lease", "true"), certificate(0, one, 1, 2)))
+                .hasMessageContaining("not the certified one");
+    }
+
+    @Test
+    void aLaterGroupEndsItsOwnEpochs() throws Exception {
+        EpochHistory later = extend(origin, one, certificate(0, one, 1, 2)).forGroup(7, 1);
+        assertThat(later.boundary(1).index()).isZero();
+        assertThatThrownBy(() -> extend(later, two, certificate(0, two, 2, 3))).hasMessageContaining("group 7");
+        assertThat(extend(later, two, certificate(7, two, 2, 3)).boundary(2).index())
+                .isEqualTo(20);
+    }
+
+    @Test
+    void aLongHistoryArrivesInPartsAndAGapIsNotBridged() throws Exception {
+        List<HandoverCertificate> all = new ArrayList<>();
+        Configuration newest = zero;
+        for (int epoch = 1; epoch <= 140; epoch++) {
+            newest = newest.next();
+            all.add(certificate(0, newest, 1, 2));
+        }
+        EpochHistory whole = origin.extend(new EpochUpdate(all, newest), (key, message, signature) -> true);
+        assertThat(origin.extend(whole.after(1), VERIFIER)).isSameAs(origin);
+        EpochHistory part = origin.extend(whole.after(0), VERIFIER);
+        assertThat(part.configuration()).isNull();
+        assertThat(part.extend(whole.after(part.epoch()), VERIFIER).configuration())
+                .isEqualTo(newest);
+    }
+
+    @Test
+    void aChangedByteIsRefusedOrChangesNothing() throws Exception {
+        byte[] sent = new EpochUpdate(List.of(certificate(0, one, 1, 2)), one)
+                .encode()
+                .toArray();
+        int refused = 0;
+        for (int at = 0; at < sent.length; at++) {
+            byte[] changed = sent.clone();
+            changed[at] ^= 0x41;
+            try {
+                assertThat(origin.extend(ByteReader.all(Bytes.wrap(changed), EpochUpdate::decode), VERIFIER)
+                                .configuration())
+                        .as("byte %d", at)
+                        .isNull();
+            } catch (MalformedException e) {
+                refused++;
+            }
+        }
+        assertThat(refused).isGreaterThan(sent.length * 9 / 10);
+    }
+}
