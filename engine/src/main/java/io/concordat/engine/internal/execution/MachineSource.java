@@ -29,6 +29,12 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
         return version;
     }
 
+    /** Whether the supplier returns the same machine each time. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isOneObject() {
+        return create() == create();
+    }
+
     /** For the first state of an epoch, whose predecessor has run {@code earlier}. */
     MachineSource after(String earlier) {
         return new MachineSource(

@@ -133,7 +133,7 @@ final class ChangeReadiness {
         return setup;
     }
 
-    /** Opens a new version on the present state, and the machine of a new group on an empty one. */
+    /** Opens the machine of the next epoch on the present state, or that of a new group on an empty one. */
     private CompletableFuture<Void> tryOut(Configuration present, GroupDefinition group, HostSetup setup) {
         GroupDefinition before = present.group(group.id()).orElse(null);
         Replica replica = Objects.requireNonNull(Objects.requireNonNull(groups.get(before == null ? 0 : group.id()))
@@ -147,21 +147,21 @@ final class ChangeReadiness {
             if (frozen == null) {
                 tried.completeExceptionally(new StartRefused(
                         ErrorCode.NOT_READY, "group " + group.name() + ": its state cannot be frozen"));
-            } else if (group.equals(before) && frozen.own() == null) {
+            } else if (group.equals(before) && !group.services().isEmpty() && frozen.own() == null) {
                 tried.complete(null);
             } else {
                 replica.context.parts().loop("hash").execute(() -> {
                     try {
                         if (before == null) {
                             GroupMachine.empty(context, setup.limits(), setup.settings(), machines);
-                        } else if (group.equals(before)) {
+                        } else if (group.equals(before) && machines.isOneObject()) {
                             // A machine that was passed as one object must not be opened while it runs.
                             long unused = frozen.ownChecksum();
                         } else {
                             GroupMachine.continuing(frozen, context, setup.limits(), setup.settings(), machines);
                         }
                         tried.complete(null);
-                    } catch (RuntimeException | LinkageError e) {
+                    } catch (RuntimeException | LinkageError | AssertionError e) {
                         tried.completeExceptionally(new StartRefused(
                                 ErrorCode.USAGE,
                                 "group " + group.name() + " cannot continue on its state: " + Thrown.describe(e)));

@@ -125,7 +125,7 @@ public final class GroupHost {
         if (!stopped) {
             try {
                 task.run();
-            } catch (RuntimeException | LinkageError e) {
+            } catch (Throwable e) {
                 stopped = true;
                 LOG.error("group {}: a handover has failed, and the node stops", parts.name, Thrown.printable(e));
                 parts.fail("a handover has failed: " + Thrown.describe(e));
