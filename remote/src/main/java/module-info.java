@@ -13,6 +13,8 @@ module io.concordat.remote {
     exports io.concordat.files to
             io.concordat.node,
             io.concordat.spring;
+    exports io.concordat.remote.internal.forming to
+            io.concordat.node;
 
     uses io.concordat.protocol.ProtocolFactory;
 }

@@ -69,6 +69,37 @@ public final class NodeBuilder {
     }
 
     /**
+     * Forms a cluster under Raft without {@code concordat init}, or joins it. It also needs {@link #self} and {@link
+     * #secret}. Each member listens on its port and the next one.
+     *
+     * <p>With an empty directory, {@link #start} returns at once and the node asks its peers in the background. Until
+     * it has a cluster, {@link Node#conditions} names what it waits for, and the other methods wait for at most {@code
+     * form.timeout}. The hosted groups and the agreed keys of {@link #set} become the first configuration.
+     *
+     * @param founders the same list at every member: {@code a=h1:7400,b=h2:7400,c=h3:7400}; by default the environment
+     *     variable CONCORDAT_PEERS
+     */
+    public NodeBuilder peers(String founders) {
+        return set("form.peers", founders);
+    }
+
+    /**
+     * Which of the {@link #peers} this is: {@code a}. A member that is no founder adds its address: {@code d=h4:7400}.
+     * By default the environment variable CONCORDAT_SELF.
+     */
+    public NodeBuilder self(String name) {
+        return set("form.self", name);
+    }
+
+    /**
+     * A file with at least 32 random characters, equal at all {@link #peers}. It gives an administrator's power. By
+     * default the environment variable CONCORDAT_SECRET_FILE names it.
+     */
+    public NodeBuilder secret(Path file) {
+        return set("form.secret-file", file.toString());
+    }
+
+    /**
      * As {@link #host(String, Supplier)}, with a single object. {@link StateMachine#open} may be called again on it,
      * and must then discard everything that was derived from the earlier state.
      */

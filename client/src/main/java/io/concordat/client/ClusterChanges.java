@@ -276,10 +276,29 @@ public final class ClusterChanges {
         return configuration.clients().stream().filter(each -> !each.key().equals(key));
     }
 
-    /** "raft" or "pbft". The switch to PBFT is refused with VERIFICATION_FAILED if the replicas' states differ. */
+    /**
+     * "raft" or "pbft". The switch to PBFT is refused with VERIFICATION_FAILED if the replicas' states differ. It
+     * revokes the key {@link EnrolledClient#SECRET}, so another administrator must make it.
+     */
     public CompletableFuture<Configuration> setProtocol(String protocol, Duration timeout) {
         String name = protocol.strip().toLowerCase(Locale.ROOT);
-        return change(next -> next.withProtocol(name), timeout);
+        return change(next -> withoutSecretUnderPbft(next.withProtocol(name)), timeout);
+    }
+
+    private Configuration withoutSecretUnderPbft(Configuration next) {
+        EnrolledClient secret = next.clients().stream()
+                .filter(EnrolledClient::isOfSecret)
+                .findAny()
+                .orElse(null);
+        if (secret == null || !next.roster().byzantine()) {
+            return next;
+        }
+        if (secret.key().equals(client.setup.clientKey())) {
+            throw new IllegalArgumentException(
+                    "the switch to pbft revokes the secret, because every member has it. Add an"
+                            + " administrator (`concordat client add --role admin`), and switch with that key");
+        }
+        return next.withClients(others(next, secret.key()).toList());
     }
 
     /**

@@ -29,6 +29,8 @@ public record Condition(String group, String code, String message) {
     public static final String FAILED = "failed";
     /** The node is stopping or has stopped. */
     public static final String CLOSED = "closed";
+    /** The node waits for its peers, to form a cluster or to join one. */
+    public static final String FORMING = "forming";
 
     @Override
     public String toString() {

@@ -13,9 +13,20 @@ import io.concordat.bytes.MalformedException;
  * @param admin whether it may also change the cluster
  */
 public record EnrolledClient(String name, Bytes key, boolean admin) {
+    /**
+     * The name of the administrator's key that is derived from the secret of a cluster. Every member has that secret,
+     * so a switch to PBFT revokes the key.
+     */
+    public static final String SECRET = "cluster-secret";
+
     public EnrolledClient {
         Fields.requireText("the name of a client", name);
         Fields.requireKey(key);
+    }
+
+    /** Whether this is the key called {@link #SECRET}. */
+    public boolean isOfSecret() {
+        return name.equals(SECRET);
     }
 
     void encode(ByteWriter out) {

@@ -58,6 +58,7 @@ public final class NettyTransport implements Transport {
     private final EpochExchange exchange;
     private volatile @Nullable PeerPort peerRole;
     private volatile @Nullable ClientPort clientRole;
+    private volatile @Nullable GuestService guests;
     private volatile @Nullable Channel peerPort;
     private volatile @Nullable Channel clientPort;
     /** Each port computes its handshakes on a thread of its own, so that established connections are not delayed. */
@@ -314,6 +315,11 @@ public final class NettyTransport implements Transport {
         return link == null ? Optional.empty() : link.refusal();
     }
 
+    /** From now on, the port for nodes also answers processes that prove the secret. */
+    public void serve(GuestService service) {
+        guests = service;
+    }
+
     public WireCounters counters() {
         return counters;
     }
@@ -358,7 +364,7 @@ public final class NettyTransport implements Transport {
                         endpoint.accept(
                                 channel,
                                 forPeers ? peerHandshakes : clientHandshakes,
-                                new ServerHandshake(endpoint, pending, role(forPeers), exchange));
+                                new ServerHandshake(endpoint, pending, role(forPeers), exchange, guests));
                     }
                 })
                 .bind(address)

@@ -27,15 +27,22 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
     private final PendingHandshakes pending;
     private final PortRole role;
     private final EpochExchange exchange;
+    private final @Nullable GuestService guests;
     private @Nullable ScheduledFuture<?> timeout;
     private boolean checked;
     private boolean removedNode;
 
-    ServerHandshake(Endpoint endpoint, PendingHandshakes pending, PortRole role, EpochExchange exchange) {
+    ServerHandshake(
+            Endpoint endpoint,
+            PendingHandshakes pending,
+            PortRole role,
+            EpochExchange exchange,
+            @Nullable GuestService guests) {
         this.endpoint = endpoint;
         this.pending = pending;
         this.role = role;
         this.exchange = exchange;
+        this.guests = guests;
     }
 
     @Override
@@ -72,6 +79,9 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
     }
 
     private @Nullable RejectReason check(ChannelHandlerContext ctx, Frame frame) throws MalformedException {
+        if (frame.kind() == Frame.Kind.ADMIN && role.forNodes()) {
+            return guests == null ? GuestService.NO_SECRET : guests.serve(ctx.channel(), frame);
+        }
         if (frame.kind() != Frame.Kind.HELLO) {
             throw new MalformedException("expected a hello, found " + frame.kind());
         }

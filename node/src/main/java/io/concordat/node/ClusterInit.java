@@ -117,7 +117,7 @@ public record ClusterInit(
         return all;
     }
 
-    private static List<GroupEntry> groups(List<String> services, String names) {
+    static List<GroupEntry> groups(List<String> services, String names) {
         List<GroupEntry> groups = new ArrayList<>(List.of(new GroupEntry(0, "main", services)));
         for (String name : names.isEmpty() ? new String[0] : names.split("\\s*,\\s*")) {
             if (!name.matches("[A-Za-z0-9._-]{1,64}")
@@ -176,6 +176,12 @@ public record ClusterInit(
                     "epoch " + history.epoch() + " has no node " + member.node() + " with this key",
                     "a member that the cluster has added");
         }
+        writeMember(directory, first, history, member);
+    }
+
+    /** As {@link #join}, also for a founder. Its key must never have run, because its data counts as new. */
+    static void writeMember(Path directory, ClusterFile first, EpochHistory history, NewMember member)
+            throws IOException {
         ConfigKeys.check(member.own().values(), ConfigKey.Scope.NODE, NodeFile.NAME);
         Path key = directory.resolve(NodeFile.KEY_FILE);
         boolean begun = Files.exists(key) && Files.size(key) > 0;

@@ -31,9 +31,14 @@ public final class MemberProvider implements NodeProvider {
         // The listener may close the node, which waits for the thread that reports the failure.
         Consumer<String> later = reason -> ChangeFeed.LISTENERS.execute(() -> failed.accept(reason));
         try {
-            NodeFile own = NodeFile.read(home).with(settings);
+            MemberStart member = MemberStart.of(home, settings, machines);
+            Forming forming = member.forming();
+            if (forming != null) {
+                return FormingNode.start(member, forming, later);
+            }
+            NodeFile.read(home); // names the mistake in a path better than the next line
             ClientFile.read(home.resolve(ClientFile.NAME)); // a program that could not use its node does not start
-            return RunningNode.start(own, home, machines, later, UnaryOperator.identity());
+            return member.start(later, UnaryOperator.identity());
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);
         }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.SortedMap;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.TreeMap;
@@ -69,7 +70,39 @@ public final class NodeMain {
      * @throws ConfigRefused for invalid configuration files
      */
     public static void run(Path home, UnaryOperator<HostSetup> customizer) throws StartRefused {
-        RunningNode node = RunningNode.start(NodeFile.read(home), home, new TreeMap<>(), NodeMain::die, customizer);
+        serve(home, RunningNode.start(NodeFile.read(home), home, new TreeMap<>(), NodeMain::die, customizer));
+    }
+
+    /**
+     * As {@link #run(Path, UnaryOperator)}. With a list of peers in {@code settings} or the environment, an empty
+     * directory first forms or joins a cluster, however long that takes.
+     *
+     * @param settings as {@link io.concordat.NodeBuilder#set} takes them
+     */
+    public static void run(Path home, SortedMap<String, String> settings, UnaryOperator<HostSetup> customizer)
+            throws StartRefused {
+        MemberStart member = MemberStart.of(home, settings, new TreeMap<>());
+        Forming forming = member.forming();
+        if (forming != null) {
+            form(forming);
+        }
+        serve(home, member.start(NodeMain::die, customizer));
+    }
+
+    private static void form(Forming forming) throws StartRefused {
+        // Forming continues after a crash at any point, so SIGTERM has nothing to wait for.
+        Thread hook = new Thread(() -> Runtime.getRuntime().halt(0), "stop");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try (forming) {
+            forming.run();
+        } catch (IOException e) {
+            throw HostedNode.refused(e);
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        }
+    }
+
+    private static void serve(Path home, RunningNode node) {
         Path pid = home.resolve("pid");
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, pid, stopped), "stop"));

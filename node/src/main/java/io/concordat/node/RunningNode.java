@@ -48,6 +48,7 @@ public final class RunningNode extends HostedNode {
     private final NetworkEpochs epochs;
     private final NodeDirectory directory;
     private final NodeShutdown shutdown;
+    private final @Nullable SecretHolder secret;
     /** Held while ports are opened and closed. */
     private final Object ports = new Object();
 
@@ -57,11 +58,13 @@ public final class RunningNode extends HostedNode {
     private long clientsEpoch;
     private volatile boolean closed;
 
-    private RunningNode(NetworkEpochs epochs, ClusterMember listening) throws StartRefused {
+    private RunningNode(NetworkEpochs epochs, ClusterMember listening, @Nullable SecretHolder secret)
+            throws StartRefused {
         super(epochs, true);
         this.epochs = epochs;
         this.directory = epochs.directory;
         this.listening = listening;
+        this.secret = secret;
         this.shutdown = new NodeShutdown(epochs.parts.runtime());
     }
 
@@ -123,7 +126,8 @@ public final class RunningNode extends HostedNode {
                     failed);
             epochs = new NetworkEpochs(parts, first, directory, data, customizer);
             epochs.begin();
-            node = new RunningNode(epochs, epochs.self());
+            SecretHolder secret = SecretHolder.of(epochs);
+            node = new RunningNode(epochs, epochs.self(), secret);
         } catch (IOException | StartRefused | RuntimeException e) {
             release(epochs, transport, disk, runtime);
             if (e.getCause() instanceof BindException port) {
@@ -152,6 +156,9 @@ public final class RunningNode extends HostedNode {
             epochs.fronts.follow(this, this::cluster);
         }
         epochs.onChange(this::followEpoch);
+        if (secret != null) {
+            secret.finishJoining();
+        }
     }
 
     @Override
@@ -284,7 +291,7 @@ public final class RunningNode extends HostedNode {
             closed = true;
             connected = clients;
         }
-        shutdown.close(this::closeFronts, connected, epochs, host, setup.runtime());
+        shutdown.close(secret, this::closeFronts, connected, epochs, host, setup.runtime());
     }
 
     private void closeFronts() {

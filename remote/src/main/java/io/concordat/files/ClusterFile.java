@@ -13,6 +13,7 @@ import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  *
  * @param id 16 random bytes, made by init
  * @param settings agreed keys that differ from their defaults
+ * @param names of members and clients, by their keys; only a cluster that has formed from a list of peers has any
  */
 @SuppressWarnings("deprecation")
 public record ClusterFile(
@@ -37,12 +39,13 @@ public record ClusterFile(
         List<Bytes> clients,
         List<Bytes> admins,
         List<GroupEntry> groups,
-        Settings settings)
+        Settings settings,
+        SortedMap<Bytes, String> names)
         implements io.concordat.node.config.ClusterFile {
     public static final String NAME = "cluster.toml";
     private static final int LONGEST_SHOWN = 24;
     private static final List<String> PLAIN =
-            List.of("id", "protocol", "member", "clients", "admins", "group", "settings");
+            List.of("id", "protocol", "member", "clients", "admins", "group", "name", "settings");
 
     /** One node: its addresses, and the key that signs its messages. */
     public record NodeEntry(int node, String host, int peerPort, int clientPort, Bytes publicKey)
@@ -57,6 +60,19 @@ public record ClusterFile(
         clients = clients.stream().sorted().toList();
         admins = admins.stream().sorted().toList();
         groups = groups.stream().sorted(Comparator.comparingInt(GroupEntry::id)).toList();
+        names = Collections.unmodifiableSortedMap(new TreeMap<>(names));
+    }
+
+    /** Without names. */
+    public ClusterFile(
+            Bytes id,
+            String protocol,
+            List<NodeEntry> nodes,
+            List<Bytes> clients,
+            List<Bytes> admins,
+            List<GroupEntry> groups,
+            Settings settings) {
+        this(id, protocol, nodes, clients, admins, groups, settings, new TreeMap<>());
     }
 
     /** Throws {@link ConfigRefused}. */
@@ -110,7 +126,24 @@ public record ClusterFile(
                 toml.hexList("clients", 32),
                 toml.hexList("admins", 32),
                 groups,
-                Settings.of(settings));
+                Settings.of(settings),
+                names(toml, nodes, origin));
+    }
+
+    private static SortedMap<Bytes, String> names(TomlFile toml, List<NodeEntry> nodes, String origin) {
+        SortedMap<Bytes, String> names = new TreeMap<>();
+        for (TomlFile entry : toml.has("name") ? toml.tables("name") : List.<TomlFile>of()) {
+            entry.allowOnly("in [[name]]", List.of("name", "public-key"));
+            String name = entry.text("name");
+            if (!name.matches("[\\w.-]{1,128}")) {
+                throw ConfigRefused.usage(origin + ": '" + name + "' is no name", "letters, digits, . _ -");
+            }
+            names.put(entry.hex("public-key", 32), name);
+        }
+        SortedMap<Bytes, String> ofClients = new TreeMap<>(names);
+        nodes.forEach(node -> ofClients.remove(node.publicKey()));
+        requireDistinct(origin, "client with name", List.copyOf(ofClients.values()));
+        return names;
     }
 
     private static void requireDistinct(String origin, String what, List<?> values) {
@@ -149,6 +182,10 @@ public record ClusterFile(
             out.append("\nclient-port = ").append(node.clientPort());
             out.append("\npublic-key = \"").append(node.publicKey().toHex()).append("\"\n");
         }
+        names.forEach((key, name) -> {
+            out.append("\n[[name]]\nname = ").append(TomlFile.quoted(name));
+            out.append("\npublic-key = \"").append(key.toHex()).append("\"\n");
+        });
         out.append("\n# Keys that differ from their defaults; `concordat config docs` lists all.\n[settings]\n");
         settings.values()
                 .forEach((k, v) ->
@@ -213,7 +250,13 @@ public record ClusterFile(
                 protocol,
                 nodes.stream()
                         .map(n -> new ClusterMember(
-                                n.node(), n.publicKey(), true, n.host(), n.peerPort(), n.clientPort(), ""))
+                                n.node(),
+                                n.publicKey(),
+                                true,
+                                n.host(),
+                                n.peerPort(),
+                                n.clientPort(),
+                                names.getOrDefault(n.publicKey(), "")))
                         .toList());
     }
 
@@ -222,11 +265,11 @@ public record ClusterFile(
         return new EpochHistory(id, roster());
     }
 
-    /** The clients and administrators of epoch 0, which have no names. */
+    /** The clients and administrators of epoch 0. */
     public List<EnrolledClient> enrolled() {
         return Stream.concat(clients.stream(), admins.stream())
                 .distinct()
-                .map(key -> new EnrolledClient("", key, admins.contains(key)))
+                .map(key -> new EnrolledClient(names.getOrDefault(key, ""), key, admins.contains(key)))
                 .toList();
     }
 

@@ -97,6 +97,17 @@ public final class ConfigKeys {
                     .means("Memory that a group's state may take by estimate: 160 bytes an entry and its content."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
                     .means("The part of it that the commands of one client key may fill."));
+    private static final List<ConfigKey> OF_FORMING = List.of(
+            ConfigKey.of(NODE, TEXT, "form.peers", "")
+                    .means("The founders of a cluster that needs no init, as a=h1:7400,b=h2:7400,c=h3:7400."),
+            ConfigKey.of(NODE, TEXT, "form.self", "")
+                    .means("This node among the peers: NAME, or NAME=HOST:PORT for one that may be no founder."),
+            ConfigKey.of(NODE, TEXT, "form.secret-file", "")
+                    .means("File with the secret of the peers. With it, a node answers others that prove the secret."),
+            ConfigKey.of(NODE, TEXT, "form.cluster-id", "")
+                    .means("The id in cluster.toml. With it, an empty node joins only that cluster and forms none."),
+            ConfigKey.of(NODE, DURATION, "form.timeout", "120s", "1ms to 86400s")
+                    .means("How long a call of a program waits for its node to form or join a cluster."));
     private static final List<ConfigKey> OF_ETCD = List.of(
             ConfigKey.of(NODE, TEXT, "etcd.listen", "")
                     .means("HOST or HOST:PORT of the etcd endpoint; by default the node's address and its peer port"
@@ -164,7 +175,7 @@ public final class ConfigKeys {
     private static final SortedMap<String, ConfigKey> ALL = new TreeMap<>();
 
     static {
-        Stream.of(OF_A_NODE, OF_THE_CLUSTER, OF_ETCD, BOUNDS)
+        Stream.of(OF_A_NODE, OF_THE_CLUSTER, OF_FORMING, OF_ETCD, BOUNDS)
                 .flatMap(List::stream)
                 .forEach(key -> ALL.put(key.name(), key));
     }

@@ -118,6 +118,10 @@ final class TomlFile {
         }
     }
 
+    boolean has(String key) {
+        return table.contains(key);
+    }
+
     int port(String key) {
         int port = number(key);
         if (port > 65_535) {

@@ -21,6 +21,7 @@ import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
+import io.concordat.remote.internal.forming.PeerLookup;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -93,6 +94,16 @@ public final class ConcordatAdmin implements AutoCloseable {
                     KnownCluster.of(ClusterFile.parse(clusterToml, "the text of " + ClusterFile.NAME)),
                     ClientFile.parse(adminToml, "the text of " + ClientFile.ADMIN),
                     timeout);
+        } catch (ConfigRefused e) {
+            throw e.asIllegalArgument();
+        }
+    }
+
+    /** As {@link ConcordatClient#connectToPeers}. */
+    public static ConcordatAdmin connectToPeers(String peers, Path secretFile, Duration timeout) {
+        try {
+            PeerLookup found = PeerLookup.find(peers, secretFile, timeout);
+            return open(found.cluster().first(), found.cluster().history(), found.identity(), timeout);
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
         }

@@ -11,6 +11,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
+import io.concordat.remote.internal.forming.PeerLookup;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.LocalLimiter;
@@ -69,6 +70,27 @@ public final class ConcordatClient implements AutoCloseable {
         try {
             ClientFile identity = readIdentity(clientFile, clusterFile);
             return new ConcordatClient(KnownCluster.read(clusterFile), identity, timeout);
+        } catch (ConfigRefused e) {
+            throw e.asIllegalArgument();
+        }
+    }
+
+    /**
+     * Connects to a cluster that has formed from a list of peers, as the administrator that its secret stands for. It
+     * blocks until one peer has answered.
+     *
+     * @param peers one running member is enough: {@code a=h1:7400,b=h2:7400}
+     * @param timeout for finding the cluster, and for each call
+     * @throws IllegalArgumentException for a wrong list, or a secret that is missing, short or readable by all
+     * @throws io.concordat.client.ClientException WRONG_IDENTITY if the secret is refused, NO_QUORUM if no peer has a
+     *     cluster in time
+     */
+    public static ConcordatClient connectToPeers(String peers, Path secretFile, Duration timeout) {
+        try {
+            PeerLookup found = PeerLookup.find(peers, secretFile, timeout);
+            KnownCluster cluster =
+                    new KnownCluster(found.cluster().first(), found.cluster().history(), null);
+            return new ConcordatClient(cluster, found.identity(), timeout);
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
         }

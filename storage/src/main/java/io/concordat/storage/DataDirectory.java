@@ -51,6 +51,12 @@ public final class DataDirectory implements AutoCloseable {
         new Identity(cluster, node, true).write(path.resolve("IDENTITY"));
     }
 
+    /** Locks a directory that is not created yet, as {@link #open} does. */
+    public static AutoCloseable reserve(Path path) throws IOException {
+        DurableFiles.createDirectories(path);
+        return DirectoryLock.take(path);
+    }
+
     /** Whether the directory is as {@link #create} has left it for this node. */
     public static boolean isFresh(Path path, Bytes cluster, int node) throws IOException {
         Path file = path.resolve("IDENTITY");

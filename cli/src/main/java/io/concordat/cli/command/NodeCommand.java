@@ -9,6 +9,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.jepsen.nemesis.ByzantineNode;
 import io.concordat.node.NodeMain;
 import io.concordat.node.RunningNode;
+import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import java.io.File;
 import java.nio.file.Files;
@@ -16,6 +17,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,13 +34,38 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  concordat node my/node-1",
+            "  concordat node data --peers a=h1:7400,b=h2:7400,c=h3:7400 --self a --secret secret",
             "  concordat node my/node-1 --classpath my-state-machine.jar",
             "  concordat node my/node-1 --accept-moved     after a crash of all nodes and a move of their data",
             "  concordat node test/node-1 --byzantine silent --unsafe     tests only: a Byzantine member of pbft"
         })
 public final class NodeCommand extends ResultCommand {
-    @Parameters(paramLabel = "DIR/node-I", description = "A node's directory, as init makes it.")
+    @Parameters(paramLabel = "DIR/node-I", description = "A node's directory: as init makes it, or empty with --peers.")
     private Path home = Path.of("");
+
+    @Option(
+            names = "--peers",
+            paramLabel = "LIST",
+            description = "Form or join a cluster of these founders, NAME=HOST:PORT,... (else CONCORDAT_PEERS).")
+    private @Nullable String peers;
+
+    @Option(
+            names = "--self",
+            paramLabel = "NAME",
+            description = "This node among the peers; NAME=HOST:PORT if it is no founder (else CONCORDAT_SELF).")
+    private @Nullable String self;
+
+    @Option(
+            names = "--secret",
+            paramLabel = "FILE",
+            description = "The secret of the peers, 32 or more random characters (else CONCORDAT_SECRET_FILE).")
+    private @Nullable Path secret;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Override a key of node.toml; with peers also an agreed key of the first configuration.")
+    private Map<String, String> settings = new TreeMap<>();
 
     @Option(
             names = "--classpath",
@@ -77,8 +106,16 @@ public final class NodeCommand extends ResultCommand {
                 Output.say("WARNING: --classpath names " + entry + ", which does not exist.");
             }
         }
-        NodeMain.run(home, customizer());
+        NodeMain.run(home, given(), customizer());
         return 0;
+    }
+
+    private SortedMap<String, String> given() {
+        SortedMap<String, String> given = new TreeMap<>(settings);
+        Optional.ofNullable(peers).ifPresent(list -> given.put(FormSettings.PEERS, list));
+        Optional.ofNullable(self).ifPresent(name -> given.put(FormSettings.SELF, name));
+        Optional.ofNullable(secret).ifPresent(file -> given.put(FormSettings.SECRET_FILE, file.toString()));
+        return given;
     }
 
     private int accept() throws StartRefused {

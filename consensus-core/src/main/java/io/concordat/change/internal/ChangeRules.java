@@ -58,6 +58,10 @@ public final class ChangeRules {
             return "pbft needs at least " + LEAST_BYZANTINE_VOTERS + " voters, and there would be "
                     + roster.voters().size();
         }
+        if (roster.byzantine() && next.clients().stream().anyMatch(EnrolledClient::isOfSecret)) {
+            return "pbft cannot keep the key '" + EnrolledClient.SECRET
+                    + "': every member could act as its administrator";
+        }
         return roster.byzantine() && !next.settings().flag("signatures", true)
                 ? "pbft needs signatures, and this cluster has signatures=false"
                 : null;

@@ -1,0 +1,12 @@
+package io.concordat.net;
+
+import java.io.IOException;
+
+/** The other side has another secret, or none. It has not proved who it is. */
+public final class GuestRefused extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    GuestRefused(String reason) {
+        super(reason);
+    }
+}

@@ -1,0 +1,132 @@
+package io.concordat.remote.internal.forming;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.client.ClientException;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
+import io.concordat.net.ClusterSecret;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.GuestRefused;
+import io.concordat.net.GuestTransport;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/**
+ * A cluster that was found by its peers and its secret.
+ *
+ * @param identity the administrator that the secret stands for
+ */
+public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Throws {@link ConfigRefused}. */
+    public static ClusterSecret readSecret(Path file) {
+        try {
+            return ClusterSecret.read(file);
+        } catch (IOException e) {
+            throw ConfigRefused.usage(
+                    "no secret: " + FileErrors.describe(e),
+                    "a file that is made by `(umask 077; openssl rand -hex 32 > secret)`");
+        }
+    }
+
+    /** The future never fails: the lack of an answer is an {@link Answer.None}. */
+    public static CompletableFuture<Answer> ask(GuestTransport transport, Peer peer, Question question) {
+        InetSocketAddress address = InetSocketAddress.createUnresolved(
+                peer.address().host(), peer.address().port());
+        return transport
+                .ask(address, question.encode())
+                .handle((answer, failure) -> failure == null
+                        ? decoded(answer)
+                        : new Answer.None(
+                                Objects.requireNonNullElse(failure.getMessage(), failure.toString()),
+                                failure instanceof GuestRefused));
+    }
+
+    private static Answer decoded(Bytes answer) {
+        try {
+            return Answer.decode(answer);
+        } catch (MalformedException e) {
+            return new Answer.None("its answer cannot be read: " + e.getMessage(), false);
+        }
+    }
+
+    /**
+     * Asks until a peer has a cluster. Throws {@link ConfigRefused} for a wrong list or file, and {@link
+     * ClientException}: WRONG_IDENTITY if the peers that answer refuse the secret, NO_QUORUM after {@code timeout}.
+     */
+    public static PeerLookup find(String peers, Path secretFile, Duration timeout) {
+        List<Peer> all = Peer.parseList(peers);
+        ClusterSecret secret = readSecret(secretFile);
+        long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+        Map<Peer, Answer> answers = new ConcurrentHashMap<>();
+        CompletableFuture<Answer.Formed> found = new CompletableFuture<>();
+        try (GuestTransport transport = new GuestTransport(secret, Ed25519Key.generate(new SecureRandom()))) {
+            while (true) {
+                CompletableFuture<?> round = CompletableFuture.allOf(all.stream()
+                        .map(peer -> ask(transport, peer, new Question("", peer.name(), false))
+                                .thenAccept(answer -> {
+                                    if (answer instanceof Answer.Formed formed) {
+                                        found.complete(formed);
+                                    } else {
+                                        answers.put(peer, answer);
+                                    }
+                                }))
+                        .toArray(CompletableFuture<?>[]::new));
+                await(CompletableFuture.anyOf(found, round), deadline - System.nanoTime());
+                boolean refused = answers.values().stream().anyMatch(a -> a instanceof Answer.None no && no.refused())
+                        && answers.values().stream().noneMatch(Answer.Empty.class::isInstance);
+                if (!refused) {
+                    await(found, Math.min(PAUSE_NANOS, deadline - System.nanoTime()));
+                }
+                if (found.isDone()) {
+                    Answer.Formed cluster = found.join();
+                    return new PeerLookup(
+                            cluster,
+                            new ClientFile(secret.administrator(cluster.first().id()), true));
+                } else if (refused || deadline - System.nanoTime() <= 0) {
+                    throw new ClientException(
+                            refused ? ErrorCode.WRONG_IDENTITY : ErrorCode.NO_QUORUM,
+                            "no cluster was found: " + reasons(all, answers));
+                }
+            }
+        }
+    }
+
+    private static String reasons(List<Peer> all, Map<Peer, Answer> answers) {
+        return all.stream()
+                .map(peer -> peer + ": "
+                        + (answers.getOrDefault(peer, new Answer.None("no answer", false)) instanceof Answer.None none
+                                ? none.reason()
+                                : "it waits for the other founders"))
+                .collect(Collectors.joining("; "));
+    }
+
+    private static void await(CompletableFuture<?> future, long nanos) {
+        try {
+            future.get(nanos, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientException(ErrorCode.NO_QUORUM, "the search for the cluster was interrupted");
+        }
+    }
+}
