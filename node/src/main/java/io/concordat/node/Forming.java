@@ -64,7 +64,7 @@ final class Forming implements AutoCloseable {
         MachineCatalog machines = new MachineCatalog(hosted, true);
         draft.groups()
                 .forEach(group ->
-                        machines.select(machines.inFirstEpoch(group, draft.settings(), null), draft.settings()));
+                        machines.select(machines.inFirstEpoch(group, draft.settings(), null, false), draft.settings()));
         FormingDirectory directory = FormingDirectory.open(home);
         Forming forming = null;
         try {

@@ -148,7 +148,9 @@ record FormingPlan(
     /** What the founders compare. Each value has one spelling. */
     SortedMap<String, String> terms(ClusterFile draft) {
         SortedMap<String, String> terms =
-                new TreeMap<>(ConfigKeys.explicit(draft.settings()).values());
+                new TreeMap<>(ConfigKeys.explicit(Settings.of(agreed)).values());
+        // The limits that were not given follow from it.
+        terms.put("jvm.heap", (ConfigKeys.bytes(Settings.of(own), "jvm.heap") >> 20) + "MiB");
         terms.entrySet().removeIf(each -> ConfigKeys.same(each.getKey(), each.getValue(), null));
         terms.put("peers", founders.stream().map(Peer::toString).collect(Collectors.joining(",")));
         terms.put("services", String.join(",", draft.groups().get(0).services()));

@@ -16,6 +16,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.net.SecretFile;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
@@ -25,6 +26,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +102,53 @@ class FormingTest {
         waitsFor("a", "it cannot join cluster " + id);
         assertThat(home.resolve("a/cluster.toml")).doesNotExist();
         assertThat(home.resolve("b/cluster.toml")).doesNotExist();
+    }
+
+    @Test
+    void aWipedFounderReplacesItselfAFurtherNodeJoinsAndPbftRevokesTheSecret() throws Exception {
+        startFounders();
+        members.get("a").close();
+        DurableFiles.deleteTree(home.resolve("a"));
+        start("a", member("a"));
+        start("d", member("d").self(peer("d")));
+        assertThat(List.of(submit("a"), submit("d"))).containsExactly("4", "5");
+        assertThat(id("a")).isEqualTo(id("b"));
+        eventually("both vote", () -> voters("b").equals(List.of("a", "b", "c", "d")));
+        eventually("both have finished", () -> Stream.of("a", "d")
+                .noneMatch(name -> Files.exists(home.resolve(name).resolve("joining"))));
+        assertThat(members.get("a").id()).isGreaterThan(3);
+        assertThat(members.get("b").configuration().clients()).hasSize(5);
+
+        Path operator = home.resolve("operator.toml");
+        try (ConcordatAdmin admin = ConcordatAdmin.connectToPeers(peers, secret, TIMEOUT)) {
+            assertThatThrownBy(() -> admin.set("protocol", "pbft")).hasMessageContaining("revokes the secret");
+            assertThatThrownBy(() -> admin.change(next -> next.withProtocol("pbft")))
+                    .hasMessageContaining("pbft cannot keep the key 'cluster-secret'");
+            SecretFile.create(operator, admin.addClient("operator", true));
+        }
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(operator, home.resolve("b/cluster.toml"), TIMEOUT)) {
+            assertThat(admin.set("protocol", "pbft").clients()).noneMatch(EnrolledClient::isOfSecret);
+        }
+        assertThat(submit("a")).isEqualTo("6");
+        eventually("all run pbft", () -> members.values().stream()
+                .allMatch(node -> node.configuration().roster().byzantine()));
+        assertThatThrownBy(() -> ConcordatClient.connectToPeers(peers, secret, TIMEOUT))
+                .hasMessageContaining("has revoked this secret");
+    }
+
+    @Test
+    void aJoinerChangesNothingIfItsNamesakeRunsOrItLacksAMachine() throws Exception {
+        start("a", member("a").peers(peer("a")));
+        assertThat(submit("a")).isEqualTo("1");
+        String alias = "z=127.0.0.1:" + port;
+        start("twin", member("twin").peers(alias).self("a=127.0.0.1:" + (port + 10)));
+        waitsFor("twin", "is also called a, and it runs");
+        CompletableFuture<String> failure = new CompletableFuture<>();
+        NodeBuilder bare = Concordat.node(home.resolve("c")).peers(peer("a")).self(peer("c"));
+        start("c", bare.secret(secret).onFailure(failure::complete));
+        assertThat(failure.get(60, TimeUnit.SECONDS)).contains("'ledger', for which this member has no state machine");
+        assertThat(members.get("c").conditions()).extracting(Condition::code).containsExactly(Condition.FAILED);
+        assertThat(members.get("a").configuration().epoch()).isZero();
     }
 
     @Test
@@ -214,6 +265,13 @@ class FormingTest {
         return ClusterFile.read(home.resolve(name).resolve(ClusterFile.NAME))
                 .id()
                 .toHex();
+    }
+
+    private List<String> voters(String name) {
+        return members.get(name).configuration().roster().voters().stream()
+                .map(ClusterMember::name)
+                .sorted()
+                .toList();
     }
 
     private void waitsFor(String name, String reason) {
