@@ -34,7 +34,7 @@ final class MachineCatalog {
     /** By group, then by version with the oldest first. */
     private final SortedMap<String, Map<String, Supplier<StateMachine>>> machines = new TreeMap<>();
 
-    private final @Nullable ServiceCatalog services;
+    private final Supplier<ServiceCatalog> services;
     private volatile @Nullable Abilities abilities;
 
     /**
@@ -56,7 +56,19 @@ final class MachineCatalog {
             machines.put(group, versions);
         });
         // On the caller's thread, whose class loader sees the providers of the program.
-        this.services = withServices ? ofServices(ServiceCatalog::onClassPath) : null;
+        this.services = withServices ? loadServices() : () -> new ServiceCatalog(List.of());
+    }
+
+    /** A broken provider matters only to a node that mounts services. */
+    private static Supplier<ServiceCatalog> loadServices() {
+        try {
+            ServiceCatalog catalog = ofServices(ServiceCatalog::onClassPath);
+            return () -> catalog;
+        } catch (ConfigRefused e) {
+            return () -> {
+                throw e;
+            };
+        }
     }
 
     /** Refuses unknown names, broken providers and settings that a service cannot use. */
@@ -81,7 +93,7 @@ final class MachineCatalog {
                     .orElse(kept && executed != null ? executed : hosted.get(0)));
         }
         for (String service : group.services()) {
-            List<String> offered = ofServices(() -> services().versions(service));
+            List<String> offered = ofServices(() -> services.get().versions(service));
             String part = executed == null ? null : partOf(executed, service);
             versions.add(
                     part == null
@@ -101,7 +113,7 @@ final class MachineCatalog {
     }
 
     private String versionUnder(Settings agreed, String service, String version) {
-        return ofServices(() -> services()
+        return ofServices(() -> services.get()
                 .mount(List.of(service), List.of(version), ConfigKeys.limits(agreed), agreed)
                 .version()
                 .replace('\n', ' '));
@@ -138,13 +150,13 @@ final class MachineCatalog {
         }
         for (int i = 0; i < group.services().size(); i++) {
             String service = group.services().get(i);
-            List<String> offered = ofServices(() -> services().versions(service));
+            List<String> offered = ofServices(() -> services.get().versions(service));
             if (!offered.contains(group.versions().get(i))) {
                 throw lacks("the service " + service, group.versions().get(i), offered);
             }
         }
         Limits limits = ConfigKeys.limits(agreed);
-        Supplier<StateMachine> mounted = () -> services().mount(group.services(), group.versions(), limits, agreed);
+        Supplier<StateMachine> mounted = () -> services.get().mount(group.services(), group.versions(), limits, agreed);
         ofServices(mounted); // before a log is opened
         return mounted;
     }
@@ -181,20 +193,18 @@ final class MachineCatalog {
         if (known == null) {
             SortedMap<String, List<String>> ofMachines = new TreeMap<>();
             machines.forEach((group, versions) -> ofMachines.put(group, List.copyOf(versions.keySet())));
-            known = new Abilities(
-                    Integer.parseInt(ExecutionRules.REVISION),
-                    services == null ? new TreeMap<>() : services.versions(),
-                    ofMachines);
+            known = new Abilities(Integer.parseInt(ExecutionRules.REVISION), serviceVersions(), ofMachines);
             abilities = known;
         }
         return known;
     }
 
-    private ServiceCatalog services() {
-        if (services == null) {
-            throw new IllegalArgumentException("a group of one mounts none by name");
+    private SortedMap<String, List<String>> serviceVersions() {
+        try {
+            return services.get().versions();
+        } catch (ConfigRefused e) {
+            return new TreeMap<>();
         }
-        return services;
     }
 
     private static <T> T ofServices(Supplier<T> call) {

@@ -153,7 +153,7 @@ public final class RunningNode extends HostedNode {
         epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
             http = HttpPort.open(this, directory.own().settings());
-            epochs.fronts.follow(this, this::cluster);
+            epochs.fronts.follow(this, this::withLearners);
         }
         epochs.onChange(this::followEpoch);
         if (secret != null) {
@@ -169,7 +169,7 @@ public final class RunningNode extends HostedNode {
             }
             try {
                 followAddress();
-                epochs.fronts.follow(this, this::cluster);
+                epochs.fronts.follow(this, this::withLearners);
             } catch (StartRefused | RuntimeException e) {
                 LOG.error(
                         "Node {} cannot open a port of its new configuration: {}. It continues without it. Correct"
@@ -251,6 +251,23 @@ public final class RunningNode extends HostedNode {
         Configuration present = configuration();
         ClusterFile file = directory.epochs().file();
         return present.epoch() == 0 ? file : file.at(present);
+    }
+
+    /** For the fronts of services, which also run at a learner and need the address on which this node listens. */
+    private ClusterFile withLearners() {
+        ClusterFile present = cluster();
+        List<NodeEntry> nodes = new ArrayList<>(List.of(entry()));
+        configuration().roster().members().stream()
+                .filter(member -> member.node() != id())
+                .forEach(member -> nodes.add(ClusterFile.entry(member)));
+        return new ClusterFile(
+                present.id(),
+                present.protocol(),
+                nodes,
+                present.clients(),
+                present.admins(),
+                present.groups(),
+                present.settings());
     }
 
     /** This node, with the address on which it listens. */

@@ -1,0 +1,82 @@
+package io.concordat.cli.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.Concordat;
+import io.concordat.api.Node;
+import io.concordat.client.MemberAddress;
+import io.concordat.config.Settings;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.NewMember;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.PortAllocator;
+import io.concordat.remote.ConcordatAdmin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Directories that a release has written take part in changes. */
+class StoredDataChangesTest {
+    @TempDir
+    Path directory;
+
+    @TempDir
+    Path added;
+
+    private final int port = PortAllocator.freeRun(20);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"067ddcb0/alone-killed", "ada2ab9/alone-stopped"})
+    void aGroupOfOneGetsPortsAndHandsItsDataToAnAddedMember(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory)) {
+            sample.startAlone();
+            sample.stop();
+            assertThat(directory.resolve("member.key")).content().startsWith("concordat-member 1\n");
+
+            StoredDataTest.assertCounters(sample.startWithOwnGroups(
+                    Concordat.node(directory).raft("a=127.0.0.1:" + port).openPorts()));
+            try (ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN))) {
+                int learner = join(admin, NodeFile.read(directory).settings());
+                sample.startWithOwnGroups(Concordat.node(added));
+                admin.replace(1, learner);
+            }
+            sample.stop();
+
+            StoredDataTest.assertCounters(sample.startWithOwnGroups(Concordat.node(added)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"067ddcb0/pbft-stopped", "ada2ab9/raft-stopped"})
+    void aClusterReplacesAMember(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory);
+                ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN))) {
+            sample.startCluster();
+            int learner = join(admin, NodeFile.read(sample.homes().get(0)).settings());
+            Node node = sample.start(added);
+
+            admin.replace(1, learner);
+
+            StoredDataTest.assertCounters(node);
+            Sample.await("the added member serves", node::ready);
+        }
+    }
+
+    private int join(ConcordatAdmin admin, Settings own) throws IOException {
+        Ed25519Key key = Ed25519Key.generate(new SecureRandom());
+        int node = admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port + 10, port + 11))
+                .node();
+        ClusterInit.join(
+                added,
+                ClusterFile.read(directory.resolve(ClusterFile.NAME)),
+                admin.history(),
+                new NewMember(node, key, ClientFile.read(directory.resolve(ClientFile.NAME)), own));
+        return node;
+    }
+}
