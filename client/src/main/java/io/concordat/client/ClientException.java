@@ -6,7 +6,7 @@ import io.concordat.error.ErrorCode;
 /** The failure of a request that is not a command, such as opening a session or reading a node's status. */
 public final class ClientException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final int LONGEST_REASON = 400;
+    private static final int LONGEST_REASON = 1_000;
 
     private final ErrorCode code;
 

@@ -70,18 +70,25 @@ public final class ClusterChanges {
      * not fail for members that do not answer.
      */
     public CompletableFuture<Long> refresh(Duration timeout) {
-        return within(timeout, this::refreshed);
+        return within(timeout, () -> refreshed(client.deadline(timeout)));
     }
 
-    private CompletableFuture<Long> refreshed() {
+    private CompletableFuture<Long> refreshed(long deadline) {
+        long began = client.now();
         EpochHistory history = client.history();
         return new Poll<StatusReply>(client, Survey.numbers(history.roster().members()))
                 .ask(
                         client.follower()::refresh,
                         seen -> client.history() != history || Survey.isQuorum(history.roster(), seen.keySet()),
                         GRACE_NANOS)
-                .thenCompose(poll ->
-                        client.history() == history ? CompletableFuture.completedFuture(history.epoch()) : refreshed());
+                .thenCompose(poll -> {
+                    if (client.history() != history) {
+                        return refreshed(deadline);
+                    }
+                    return poll.answers.isEmpty() && mayBeSlow(began, deadline)
+                            ? refreshed(deadline)
+                            : CompletableFuture.completedFuture(history.epoch());
+                });
     }
 
     /** What {@code node} says about itself. */
@@ -92,24 +99,35 @@ public final class ClusterChanges {
 
     /** The newest configuration that a member can prove. In epoch 0 it is what the files of the nodes say. */
     public CompletableFuture<Configuration> configuration(Duration timeout) {
-        return within(timeout, () -> answered(GRACE_NANOS).thenApply(Survey::configuration));
+        return within(
+                timeout, () -> answered(GRACE_NANOS, client.deadline(timeout)).thenApply(Survey::configuration));
     }
 
     /** Voters and learners, also those that do not answer. Fails only if none does. */
     public CompletableFuture<List<MemberProgress>> members(Duration timeout) {
         long grace = Math.min(client.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
-        return within(timeout, () -> answered(grace)
+        return within(timeout, () -> answered(grace, client.deadline(timeout))
                 .thenApply(survey ->
                         survey.roster().members().stream().map(survey::progress).toList()));
     }
 
-    private CompletableFuture<Survey> answered(long graceNanos) {
-        return Survey.take(client, graceNanos).thenApply(survey -> {
+    private CompletableFuture<Survey> answered(long graceNanos, long deadline) {
+        long began = client.now();
+        return Survey.take(client, graceNanos).thenCompose(survey -> {
+            if (survey.reports().size() < survey.roster().oneCorrect() && mayBeSlow(began, deadline)) {
+                return answered(graceNanos, deadline);
+            }
             if (survey.roster().members().stream().map(survey::progress).noneMatch(MemberProgress::reachable)) {
                 throw survey.tooFewReports();
             }
-            return survey;
+            return CompletableFuture.completedFuture(survey);
         });
+    }
+
+    /** Whether an attempt has timed out, and there is time for another. Dead members refuse a connection. */
+    private boolean mayBeSlow(long began, long deadline) {
+        long attempt = client.setup.timeouts().attempt();
+        return client.now() - began >= attempt && deadline - client.now() > attempt;
     }
 
     /**
@@ -215,7 +233,7 @@ public final class ClusterChanges {
     /** The node draws a new key and changes to it. The private key does not leave the node. */
     public CompletableFuture<Configuration> rotateKey(int node, Duration timeout) {
         long deadline = client.deadline(timeout);
-        CompletableFuture<Bytes> drawn = within(timeout, () -> answered(GRACE_NANOS)
+        CompletableFuture<Bytes> drawn = within(timeout, () -> answered(GRACE_NANOS, client.deadline(timeout))
                 .thenCompose(survey -> {
                     member(survey.configuration(), node);
                     // The node may be slower than the quorum, or of a release that closes the connection.

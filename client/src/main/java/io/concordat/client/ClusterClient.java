@@ -572,7 +572,9 @@ public final class ClusterClient implements AutoCloseable {
         if (rejections.size() == voters
                 || (rejections.size() >= voters - setup.toleratedFaults() && errors.allFailed())) {
             Rejection first = rejections.values().iterator().next();
-            endAll(first.code, errors.withAdvice(first.message));
+            boolean revocable = known != null && first.code == ErrorCode.WRONG_IDENTITY;
+            String cause = revocable ? "; if this client's key was revoked, ask an administrator for a new one" : "";
+            endAll(first.code, errors.withAdvice(first.message + cause));
         }
     }
 

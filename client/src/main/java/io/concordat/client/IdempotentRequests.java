@@ -274,7 +274,12 @@ final class IdempotentRequests {
                     ? "too few members answered in time"
                     : "node " + asked.node() + " did not answer in time";
         }
-        fail(call, code, client.errors.explain(why));
+        if (call.request.own && call.node != 0) {
+            // The caller lists the nodes itself.
+            fail(call, ErrorCode.TIMEOUT, "no answer in time");
+        } else {
+            fail(call, code, client.errors.explain(why));
+        }
     }
 
     /** Fails all requests. */

@@ -19,6 +19,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -98,7 +99,7 @@ final class RunningChange {
     }
 
     private void fail(Throwable cause) {
-        Configuration certain = decided;
+        Configuration certain = decided == null ? certified() : decided;
         if (certain != null) {
             result.completeExceptionally(new ClientException(
                     ErrorCode.TIMEOUT,
@@ -131,7 +132,10 @@ final class RunningChange {
     }
 
     private void plan(Survey survey) {
-        if (awaitIfDecided()) {
+        Configuration won = certified();
+        if (won != null) {
+            decided = won;
+            awaitInForce(won);
             return;
         }
         // The search for the leader must not wait for them a second time.
@@ -140,13 +144,15 @@ final class RunningChange {
         try {
             present = survey.configuration();
         } catch (ClientException tooFew) {
-            unreachable(tooFew);
+            unreachable(tooFew, survey.failures());
             return;
         }
         if (!Survey.isQuorum(survey.roster(), survey.reports().keySet())) {
-            unreachable(new ClientException(
-                    Survey.agreedRefusal(survey.failures(), survey.roster(), ErrorCode.NO_QUORUM),
-                    "the present voters have no quorum for the change" + Survey.listed(survey.failures())));
+            unreachable(
+                    new ClientException(
+                            Survey.agreedRefusal(survey.failures(), survey.roster(), ErrorCode.NO_QUORUM),
+                            "the present voters have no quorum for the change" + Survey.listed(survey.failures())),
+                    survey.failures());
             return;
         }
         Configuration next = edit.apply(present.next(), survey);
@@ -340,16 +346,20 @@ final class RunningChange {
             unreachableSince = Long.MAX_VALUE;
             again(new ClientException(ErrorCode.NOT_READY, message));
         } else {
-            unreachable(new ClientException(ErrorCode.NO_QUORUM, message));
+            unreachable(new ClientException(ErrorCode.NO_QUORUM, message), failures);
         }
         return true;
     }
 
-    /** Members that are needed do not answer. One lost connection is no reason to refuse the change. */
-    private void unreachable(ClientException why) {
-        unreachableSince = Math.min(unreachableSince, client.now());
-        boolean lasting =
-                client.now() - unreachableSince >= client.setup.timeouts().attempt();
+    /**
+     * Members that are needed do not answer. If they refuse connections for a while, they are down. A silent one may be
+     * slow, and has time until the deadline.
+     */
+    private void unreachable(ClientException why, Map<Integer, ClientException> failures) {
+        boolean silent = failures.values().stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
+        unreachableSince = silent ? Long.MAX_VALUE : Math.min(unreachableSince, client.now());
+        boolean lasting = !silent
+                && client.now() - unreachableSince >= client.setup.timeouts().attempt();
         if (why.isFinal() || (lasting && submitted.isEmpty())) {
             fail(why);
         } else {
@@ -385,17 +395,16 @@ final class RunningChange {
         });
     }
 
-    private boolean awaitIfDecided() {
+    /** The submitted configuration that has begun an epoch, if one has. */
+    private @Nullable Configuration certified() {
         EpochHistory history = client.history();
         for (Configuration next : submitted) {
             if (next.epoch() <= history.epoch()
                     && history.into(next.epoch()).handover().configuration().equals(next.digest())) {
-                decided = next;
-                awaitInForce(next);
-                return true;
+                return next;
             }
         }
-        return false;
+        return null;
     }
 
     /** Members of the old epoch are needed until a quorum of the new voters has committed an entry in every group. */

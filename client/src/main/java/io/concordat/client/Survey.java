@@ -10,8 +10,10 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.error.ErrorCode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -19,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,10 +174,17 @@ record Survey(
         return refusals.size() >= roster.oneCorrect() ? refusals.get(0) : otherwise;
     }
 
+    /** Each reason once, with its nodes. */
     static String listed(Map<Integer, ClientException> failures) {
-        return failures.entrySet().stream()
-                .map(each -> "; node " + each.getKey() + ": " + each.getValue().reason())
-                .collect(Collectors.joining());
+        Map<String, List<Integer>> byReason = new LinkedHashMap<>();
+        failures.forEach((node, failure) -> byReason.computeIfAbsent(failure.reason(), reason -> new ArrayList<>())
+                .add(node));
+        StringBuilder text = new StringBuilder();
+        byReason.forEach(
+                (reason, nodes) -> text.append(nodes.size() == 1 ? "; node " + nodes.get(0) : "; nodes " + nodes)
+                        .append(": ")
+                        .append(reason));
+        return text.toString();
     }
 
     /** The highest value that a correct voter has reached. */

@@ -103,6 +103,19 @@ class ClusterChangesTest {
     }
 
     @Test
+    void membersThatAreSlowForSomeSecondsAreAwaited() {
+        List.of(1, 2, 3, 4).forEach(node -> nodes.node(node).silent = true);
+        CompletableFuture<Configuration> read = changes.configuration(TIMEOUT);
+        CompletableFuture<Configuration> changed = set(changes, "a");
+        nodes.run(Duration.ofSeconds(5));
+
+        List.of(1, 2, 3, 4).forEach(node -> nodes.node(node).silent = false);
+
+        assertThat(done(changed, Duration.ofSeconds(2)).epoch()).isEqualTo(1);
+        assertThat(read).isCompleted();
+    }
+
+    @Test
     void aPromotionWaitsForTheLearnerAndShowsItsLag() {
         nodes.handOver(next -> next.withMember(member(5, false)));
         nodes.network.down.add(5);

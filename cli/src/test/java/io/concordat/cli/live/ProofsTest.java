@@ -15,6 +15,7 @@ import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.Json;
 import io.concordat.protocol.LogWrite.RecordKind;
+import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +122,7 @@ class ProofsTest {
         return text.substring(0, text.length() - 1) + (last == '1' ? '2' : '1');
     }
 
-    private static void everyChangeIsRefused(Path file) throws IOException {
+    private static void everyChangeIsRefused(Path file, String keys) throws IOException {
         Map<String, Object> proof = JsonText.object(Files.readString(file).strip());
         List<String> leaves = new ArrayList<>();
         leaves("", proof, leaves);
@@ -129,26 +130,26 @@ class ProofsTest {
         Path other = home.resolve("changed.json");
         for (String leaf : leaves) {
             Files.writeString(other, Json.of(changed("", proof, leaf)));
-            refused(other, leaf);
+            refused(other, keys, leaf);
         }
         for (String key : proof.keySet()) {
             Map<String, Object> less = new LinkedHashMap<>(proof);
             less.remove(key);
             Files.writeString(other, Json.of(less));
-            refused(other, "without " + key);
+            refused(other, keys, "without " + key);
             less.put(key, 3.5);
             Files.writeString(other, Json.of(less));
-            refused(other, key + " as something else");
+            refused(other, keys, key + " as something else");
         }
         Map<String, Object> more = new LinkedHashMap<>(proof);
         more.put("note", "trust me");
         Files.writeString(other, Json.of(more));
-        assertThat(refused(other, "with more")).containsEntry("field", "note");
+        assertThat(refused(other, keys, "with more")).containsEntry("field", "note");
         Files.writeString(other, "");
-        refused(other, "nothing");
+        refused(other, keys, "nothing");
     }
 
-    private static Map<String, Object> refused(Path file, String what) {
+    private static Map<String, Object> refused(Path file, String keys, String what) {
         Ran ran = Ran.json("verify", file.toString(), "--keys", keys);
         assertThat(ran.exit()).as("%s: %s %s", what, ran.out(), ran.err()).isEqualTo(7);
         assertThat(ran.object()).containsEntry("ok", false).containsKeys("field", "message");
@@ -159,15 +160,15 @@ class ProofsTest {
     @Test
     void aReceiptWithAnyFieldChangedIsRefusedAndTheFieldNamed() throws IOException {
         Path file = saved("counter add z 3", 0);
-        everyChangeIsRefused(file);
+        everyChangeIsRefused(file, keys);
         String text = Files.readString(file);
         Path other = home.resolve("spaced.json");
         Files.writeString(other, text.replace(",", " ,\n  "));
         Ran.json("verify", other.toString(), "--keys", keys).exits(0);
         Files.writeString(other, text.replace("\"index\":", "\"index\":1"));
-        assertThat(refused(other, "index")).containsEntry("field", "certificate");
+        assertThat(refused(other, keys, "index")).containsEntry("field", "certificate");
         Files.writeString(other, text.replace("\"cluster\":\"", "\"cluster\":\"00"));
-        assertThat(refused(other, "cluster")).containsEntry("field", "cluster");
+        assertThat(refused(other, keys, "cluster")).containsEntry("field", "cluster");
     }
 
     @Test
@@ -200,8 +201,8 @@ class ProofsTest {
     }
 
     /** What a Byzantine member has signed and another has caught: the same bytes, from the same key. */
-    private static Bytes equivocation(int node) throws IOException {
-        GroupContext context = new GroupContext(cluster.facts().id(), 0, 0);
+    private static Bytes equivocation(TestCluster cluster, long epoch, int node) throws IOException {
+        GroupContext context = new GroupContext(cluster.facts().id(), 0, epoch);
         Ed25519Signer signer = new Ed25519Signer(
                 Ed25519Key.read(cluster.home(node).resolve(NodeFile.KEY_FILE)).seed());
         ByteWriter out = new ByteWriter(256);
@@ -219,17 +220,48 @@ class ProofsTest {
         return out.toBytes();
     }
 
-    @Test
-    void evidenceIsShownExportedAndHoldsForAThirdParty() throws Exception {
-        cluster.json("evidence ls").exits(0);
+    private static void stopWithEvidence(TestCluster cluster, Bytes evidence) throws Exception {
         cluster.stop(4);
         Files.delete(cluster.home(4).resolve("data/SEAL"));
         try (RocksDB store = RocksDB.open(cluster.home(4).resolve("data/log").toString())) {
-            StoredRecord record = new StoredRecord(0, RecordKind.EVIDENCE, 563, 0, Hash.ZERO, equivocation(2));
+            StoredRecord record = new StoredRecord(0, RecordKind.EVIDENCE, 563, 0, Hash.ZERO, evidence);
             store.put(
                     RecordFormat.key(0, RecordKind.EVIDENCE, 563).toArray(),
                     RecordFormat.encode(record).toArray());
         }
+    }
+
+    @Test
+    void proofsOfLaterEpochsHoldWithTheFirstFileAlone() throws Exception {
+        Path receipt = home.resolve("later-receipt.json");
+        Path evidence = home.resolve("later-evidence.json");
+        Path first = Files.createDirectory(home.resolve("third-party")).resolve("cluster.toml");
+        try (TestCluster changed = new TestCluster(home.resolve("changed"), 4);
+                ConcordatAdmin admin =
+                        ConcordatAdmin.connect(changed.directory().resolve("admin.toml"))) {
+            Files.copy(changed.directory().resolve("cluster.toml"), first);
+            admin.set("protocol", "pbft");
+            admin.rotateKey(1);
+            changed.json("counter add x --timeout 20s --receipt " + receipt).exits(0);
+            stopWithEvidence(changed, equivocation(changed, 1, 2));
+            changed.json("evidence export " + evidence).exits(0);
+        }
+        assertThat(Ran.json("verify", receipt.toString(), "--keys", first.toString())
+                        .exits(0)
+                        .object())
+                .containsEntry("epoch", 2L);
+        everyChangeIsRefused(receipt, first.toString());
+        assertThat(Ran.json("verify", evidence.toString(), "--keys", first.toString())
+                        .exits(0)
+                        .object())
+                .containsEntry("signer", 2L);
+        everyChangeIsRefused(evidence, first.toString());
+    }
+
+    @Test
+    void evidenceIsShownExportedAndHoldsForAThirdParty() throws Exception {
+        cluster.json("evidence ls").exits(0);
+        stopWithEvidence(cluster, equivocation(cluster, 0, 2));
         Map<String, Object> offline = Ran.json(
                         "evidence", "ls", "--node", cluster.home(4).toString())
                 .exits(0)
@@ -258,6 +290,6 @@ class ProofsTest {
         assertThat(Ran.json("verify", file.toString(), "--keys", keys).exits(0).object())
                 .containsEntry("proves", "equivocation")
                 .containsEntry("signer", 2L);
-        everyChangeIsRefused(file);
+        everyChangeIsRefused(file, keys);
     }
 }
