@@ -30,6 +30,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     private static final int REQUEST_SECONDS = 5;
     private static final int ANSWER_SECONDS = 30;
+    /** The status page shows texts of other members. Even as markup, they could run and load nothing. */
+    private static final String OWN_FILES_ONLY = "default-src 'none'; script-src 'self'; style-src 'self';"
+            + " connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'";
 
     private final Function<String, Answer> pages;
     private @Nullable Future<?> deadline;
@@ -111,6 +114,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                 .set("Content-Type", answer.type())
                 .setInt("Content-Length", body.length)
                 .set("Allow", "GET, HEAD")
+                .set("Cache-Control", "no-store")
+                .set("X-Content-Type-Options", "nosniff")
+                .set("Content-Security-Policy", OWN_FILES_ONLY)
                 .set("Connection", "close");
         ChannelFuture unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }

@@ -7,6 +7,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.HttpExchange.Answer;
 import io.concordat.transport.wire.ClientWire.StatusReply;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -16,26 +17,45 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoints for monitoring systems: {@code /metrics} for Prometheus, {@code /livez}, {@code /readyz}, {@code
- * /status}.
+ * /status}; and the {@link StatusPage}.
  */
 final class HttpPort implements AutoCloseable {
     private static final int AFTER_PEER_PORT = 2;
 
+    private final StatusPage statusPage;
     private final HttpListener server;
     private final PrometheusExport prometheus = PrometheusExport.create();
     private final MeterRegistry registry = prometheus.registry();
     private final JvmGcMetrics garbage = new JvmGcMetrics();
 
-    private HttpPort(InetSocketAddress address, RunningNode node) throws IOException {
+    private HttpPort(InetSocketAddress address, RunningNode node, Settings settings) throws IOException {
+        long reserve = ConfigKeys.bytes(settings, "disk.reserve");
+        this.statusPage = new StatusPage(node, () -> DiskSpace.of(node.data(), reserve));
         this.server = new HttpListener(address, path -> page(path, node));
+        statusPage.start();
+        diskGauge(
+                "free",
+                "usable space on the file system of the data",
+                node,
+                disk -> disk.known() ? disk.free() : Double.NaN);
+        diskGauge("reserve", "disk.reserve: below it, the node takes no commands", node, DiskSpace::reserve);
         new NodeMetrics(node).bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         garbage.bindTo(registry);
+    }
+
+    private void diskGauge(String name, String help, RunningNode node, ToDoubleFunction<DiskSpace> value) {
+        Gauge.builder("concordat.disk." + name + ".bytes", statusPage, page -> value.applyAsDouble(page.disk()))
+                .description(help)
+                .tag("node", Integer.toString(node.id()))
+                .register(registry);
     }
 
     /** Null unless {@code http.enabled} is set. Throws {@link StartRefused} when the port is taken. */
@@ -47,7 +67,7 @@ final class HttpPort implements AutoCloseable {
         String host = ConfigKeys.text(settings, "http.listen");
         int port = node.entry().peerPort() + AFTER_PEER_PORT;
         try {
-            return new HttpPort(new InetSocketAddress(host, port), node);
+            return new HttpPort(new InetSocketAddress(host, port), node, settings);
         } catch (IOException e) {
             throw new StartRefused(
                     ErrorCode.USAGE, "the HTTP port " + host + ":" + port + " cannot be opened: " + e.getMessage(), e);
@@ -65,7 +85,10 @@ final class HttpPort implements AutoCloseable {
                 node.failed() ? Answer.text(503, "the node has failed, see its log") : Answer.text(200, "ok");
             case "/readyz" -> ready(node);
             case "/status" -> new Answer(200, "application/json", status(node) + "\n");
-            default -> Answer.text(404, "there are /metrics, /livez, /readyz and /status");
+            default ->
+                Objects.requireNonNullElse(
+                        statusPage.answer(path),
+                        Answer.text(404, "there are /, /metrics, /livez, /readyz and /status"));
         };
     }
 
@@ -95,6 +118,7 @@ final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        statusPage.close();
         garbage.close();
         registry.close();
     }

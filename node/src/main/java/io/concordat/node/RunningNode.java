@@ -275,6 +275,10 @@ public final class RunningNode extends HostedNode {
         return ClusterFile.entry(listening.withKey(epochs.self().key()));
     }
 
+    Path data() {
+        return directory.home().resolve(NodeFile.DATA);
+    }
+
     boolean failed() {
         return host.failed();
     }

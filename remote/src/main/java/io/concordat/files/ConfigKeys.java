@@ -48,8 +48,8 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, DURATION, "client.session", "60s", "1s to 86400s")
                     .means("Idle time after which the session of a program that hosts the node ends."),
             ConfigKey.of(NODE, FLAG, "http.enabled", "false")
-                    .means("Whether the node serves /metrics, /livez, /readyz and /status over HTTP, on its peer port"
-                            + " + 2."),
+                    .means("Whether the node serves a status page, /metrics, /livez, /readyz and /status over HTTP, on"
+                            + " its peer port + 2."),
             ConfigKey.of(NODE, TEXT, "http.listen", "127.0.0.1")
                     .means("The address of the HTTP port. It asks for no password."),
             ConfigKey.of(NODE, BYTES, "changes.kept-bytes", "16MiB", "64KiB to 4GiB")

@@ -1,0 +1,118 @@
+# For promtool test rules: each rule is silent in one case and fires in another. A value lasts a minute.
+rule_files: [../../docs/operate/alerts.yml]
+tests:
+  # A node that restarts within a minute is no alert; one that stays down is.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="concordat",instance="a"}', values: 1 0 1 0x9}
+      - {series: 'up{job="concordat",instance="b"}', values: 1x6 0x5}
+      - {series: 'up{job="other",instance="c"}', values: 0x12}
+    alert_rule_test:
+      - {alertname: ConcordatNodeDown, eval_time: 2m}
+      - alertname: ConcordatNodeDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: concordat, instance: a, severity: warning}
+            exp_annotations: {summary: "a does not answer. Read its log and start it; the cluster tolerates fewer faults."}
+      - {alertname: ConcordatAllNodesDown, eval_time: 5m}
+      - alertname: ConcordatAllNodesDown
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {job: concordat, severity: critical}
+            exp_annotations: {summary: "No node of concordat answers. Check the nodes, and the network of Prometheus."}
+  # A change of leader is no alert. A primary without a quorum is one.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_leader{job="concordat",node="1",group="main"}', values: 1 1 0x9}
+      - {series: 'concordat_leader{job="concordat",node="2",group="main"}', values: 0 0 1x9}
+      - {series: 'concordat_ready{job="concordat",node="1",group="main"}', values: 1x11}
+      - {series: 'concordat_ready{job="concordat",node="2",group="main"}', values: 1x4 0x6}
+    alert_rule_test:
+      - {alertname: ConcordatNoReadyLeader, eval_time: 4m}
+      - alertname: ConcordatNoReadyLeader
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: main, severity: critical}
+            exp_annotations: {summary: "Group main has no ready leader, so commands fail. Start the members that are down."}
+  # Catching up gets five minutes, a full disk does not.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_condition{job="concordat",node="1",group="main",condition="behind"}', values: 1x9}
+      - {series: 'concordat_condition{job="concordat",node="2",group="main",condition="disk-full"}', values: 0 0 1x7}
+    alert_rule_test:
+      - {alertname: ConcordatMemberNotReady, eval_time: 4m}
+      - alertname: ConcordatMemberNotReady
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", group: main, condition: behind, severity: warning}
+            exp_annotations: {summary: "Node 1 is not ready in group main: behind."}
+      - {alertname: ConcordatMemberBroken, eval_time: 1m}
+      - alertname: ConcordatMemberBroken
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "2", group: main, condition: disk-full, severity: critical}
+            exp_annotations: {summary: "Node 2 reports disk-full in group main. Read its log."}
+  # One report is enough.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_byzantine_reports_total{job="concordat",node="1",group="main"}', values: 0 0 1}
+    alert_rule_test:
+      - {alertname: ConcordatByzantineMember, eval_time: 1m}
+      - alertname: ConcordatByzantineMember
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", group: main, severity: critical}
+            exp_annotations: {summary: "Node 1 has seen contradicting messages of a member. Run concordat evidence."}
+  # The elections of a rolling restart are no alert.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_term{job="concordat",node="1",group="main"}', values: 1 2 3 4x20 5+1x9}
+    alert_rule_test:
+      - {alertname: ConcordatFrequentLeaderChanges, eval_time: 10m}
+      - alertname: ConcordatFrequentLeaderChanges
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: main, severity: warning}
+            exp_annotations: {summary: "Group main changes its leader often. Disks or links are too slow for its timeouts."}
+  # A disk that is steady for an hour, and then fills.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_disk_free_bytes{job="concordat",node="1"}', values: 1000x60 1000-10x90}
+      - {series: 'concordat_disk_reserve_bytes{job="concordat",node="1"}', values: 100x151}
+    alert_rule_test:
+      - {alertname: ConcordatDiskFillsUp, eval_time: 60m}
+      - alertname: ConcordatDiskFillsUp
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", severity: warning}
+            exp_annotations: {summary: "At this rate, node 1 reaches disk.reserve within four hours."}
+      - {alertname: ConcordatDiskLow, eval_time: 130m}
+      - alertname: ConcordatDiskLow
+        eval_time: 145m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", severity: warning}
+            exp_annotations: {summary: "Node 1 has less than twice disk.reserve free. Free space on its disk."}
+  # From minute 20 on, half of the writes are slow.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_sync_duration_seconds_bucket{job="concordat",node="1",le="0.25"}', values: 0+100x20 2050+50x20}
+      - {series: 'concordat_sync_duration_seconds_bucket{job="concordat",node="1",le="0.5"}', values: 0+100x41}
+      - {series: 'concordat_sync_duration_seconds_bucket{job="concordat",node="1",le="+Inf"}', values: 0+100x41}
+    alert_rule_test:
+      - {alertname: ConcordatSlowDisk, eval_time: 20m}
+      - alertname: ConcordatSlowDisk
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "1", severity: warning}
+            exp_annotations: {summary: "One in 100 synced writes of node 1 takes more than 250 ms."}
+  # One burst of BUSY is no alert.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_refused_busy_total{job="concordat",node="1",group="main"}', values: 0 9000x19 9000+600x20}
+    alert_rule_test:
+      - {alertname: ConcordatOverloaded, eval_time: 12m}
+      - alertname: ConcordatOverloaded
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {job: concordat, group: main, severity: warning}
+            exp_annotations: {summary: "Group main keeps answering BUSY. Lower the load, or raise its limits."}
