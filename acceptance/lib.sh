@@ -74,13 +74,13 @@ await_quiet() {
   QUIET=false
 }
 
-# A run of 70 free ports below the ephemeral range.
+# free_base_port [COUNT]: a run of 70 or COUNT free ports below the ephemeral range, or within PORTS=FIRST-LAST
 free_base_port() {
-  local base port taken
+  local base port taken count=${1:-70} range=${PORTS:-10000-30099}
   taken=$(cat /proc/net/tcp /proc/net/tcp6 2> /dev/null | sed -nE 's/^ *[0-9]+: [0-9A-F]+:([0-9A-F]{4}) .*/0x\1/p' | xargs printf '%d ')
   while :; do
-    base=$((10000 + RANDOM % 20000))
-    for port in $(seq "$base" $((base + 69))); do
+    base=$((${range%-*} + RANDOM % (${range#*-} - ${range%-*} - count + 2)))
+    for port in $(seq "$base" $((base + count - 1))); do
       case " $taken" in *" $port "*) continue 2 ;; esac
     done
     echo "$base"

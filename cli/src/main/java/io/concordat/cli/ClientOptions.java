@@ -2,9 +2,12 @@ package io.concordat.cli;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.client.ClientSession;
+import io.concordat.client.ClusterChanges;
 import io.concordat.client.ServiceContext;
+import io.concordat.client.internal.Futures;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -52,6 +55,10 @@ public final class ClientOptions {
     @Option(names = "--timeout", paramLabel = "TIME", description = "How long to try (default 5s).")
     private Duration timeout = Duration.ofSeconds(5);
 
+    private boolean admin;
+    /** Null if the connection starts from the file beside cluster.toml. */
+    private @Nullable EpochHistory history;
+
     public Duration timeout() {
         return timeout;
     }
@@ -67,33 +74,80 @@ public final class ClientOptions {
                 : List.of(facts.group(group).name());
     }
 
-    /** These options once for each of {@link #groups}. */
+    /** These options once for each of {@link #groups}, with the members and groups that are in force. */
     public List<ClientOptions> eachGroup() {
-        Path directory = directory();
-        List<ClientOptions> all = new ArrayList<>();
-        for (String name : groups(ClusterFile.read(directory.resolve(ClusterFile.NAME)))) {
-            ClientOptions one = new ClientOptions();
-            one.cluster = directory;
-            one.group = name;
-            one.timeout = timeout;
-            all.add(one);
+        try (ClusterConnection connection = ofFirstGroup().connect()) {
+            refresh(connection, timeout);
+            List<ClientOptions> all = new ArrayList<>();
+            for (String name : groups(connection.present())) {
+                ClientOptions one = copy(name, admin);
+                one.history = connection.client().history();
+                all.add(one);
+            }
+            return all;
         }
-        return all;
+    }
+
+    /** Learns the epoch in force through a connection to group 0. The known one stays if no node answers. */
+    public static void refresh(ClusterConnection connection, Duration timeout) {
+        Futures.await(ClusterChanges.through(connection.client()).refresh(timeout), timeout);
+    }
+
+    /** Group 0 decides changes. */
+    public ClientOptions ofFirstGroup() {
+        List<ClusterFile.GroupEntry> groups =
+                ClusterFile.read(directory().resolve(ClusterFile.NAME)).groups();
+        return copy(groups.isEmpty() ? group : groups.get(0).name(), admin);
+    }
+
+    /** With the administrator's key. */
+    public ClientOptions asAdmin() {
+        return copy(group, true);
+    }
+
+    private ClientOptions copy(@Nullable String otherGroup, boolean asAdmin) {
+        ClientOptions copy = new ClientOptions();
+        copy.cluster = directory();
+        copy.group = otherGroup;
+        copy.timeout = timeout;
+        copy.admin = asAdmin;
+        return copy;
     }
 
     public ClusterConnection connect() {
-        return connect(ClientFile.NAME);
+        Path directory = directory();
+        ClusterFile facts = ClusterFile.read(directory.resolve(ClusterFile.NAME));
+        ClientFile identity = ClientFile.read(admin ? directory.resolve(ClientFile.ADMIN) : identity(directory));
+        return history == null
+                ? ClusterConnection.open(directory, facts, identity, group())
+                : ClusterConnection.open(facts, history, identity, group());
     }
 
     /** With the administrator's key. */
     public ClusterConnection connectAsAdmin() {
-        return connect(ClientFile.ADMIN);
+        return asAdmin().connect();
     }
 
-    private ClusterConnection connect(String identity) {
-        Path directory = directory();
-        ClusterFile facts = ClusterFile.read(directory.resolve(ClusterFile.NAME));
-        return ClusterConnection.open(directory, facts, ClientFile.read(directory.resolve(identity)), group());
+    /** The file of an ordinary client, or that of an administrator who has no other. */
+    public static Path identity(Path directory) {
+        Path client = directory.resolve(ClientFile.NAME);
+        Path administrator = directory.resolve(ClientFile.ADMIN);
+        return Files.notExists(client) && Files.exists(administrator) ? administrator : client;
+    }
+
+    /** Fails unless {@code node} is a voter or a learner. It may have been added since the last command. */
+    public int member(ClusterConnection connection, int node) {
+        List<Integer> members = connection.client().allMembers();
+        if (!members.contains(node) && history == null) {
+            try (ClusterConnection first = ofFirstGroup().connect()) {
+                refresh(first, timeout);
+                members = first.client().allMembers();
+            }
+        }
+        if (!members.contains(node)) {
+            throw CommandFailed.usage("there is no node " + node + " in the cluster", "one of " + members);
+        }
+        return node;
     }
 
     public Path directory() {

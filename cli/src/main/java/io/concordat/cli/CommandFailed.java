@@ -65,6 +65,7 @@ public final class CommandFailed extends RuntimeException {
         while ((e instanceof ExecutionException
                         || e instanceof CompletionException
                         || e instanceof UncheckedIOException
+                        || (e instanceof IllegalArgumentException && e.getCause() instanceof ConfigRefused)
                         || e instanceof ExceptionInInitializerError)
                 && e.getCause() != null) {
             e = e.getCause();

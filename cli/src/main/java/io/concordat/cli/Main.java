@@ -2,6 +2,11 @@ package io.concordat.cli;
 
 import io.concordat.cli.bench.BenchCommand;
 import io.concordat.cli.bench.YardstickCommand;
+import io.concordat.cli.change.ClientCommands;
+import io.concordat.cli.change.ConfigCommand;
+import io.concordat.cli.change.JoinCommand;
+import io.concordat.cli.change.MemberCommands;
+import io.concordat.cli.change.UpgradeCommand;
 import io.concordat.cli.command.AdminCommands.LeaderCommand;
 import io.concordat.cli.command.AdminCommands.SessionCommand;
 import io.concordat.cli.command.AdminCommands.SnapshotCommand;
@@ -13,7 +18,6 @@ import io.concordat.cli.command.JepsenCommand;
 import io.concordat.cli.command.LimitCommands;
 import io.concordat.cli.command.NodeCommand;
 import io.concordat.cli.command.ReferenceCommands.CompletionCommand;
-import io.concordat.cli.command.ReferenceCommands.ConfigCommand;
 import io.concordat.cli.command.ReferenceCommands.ErrorsCommand;
 import io.concordat.cli.command.SimCommand;
 import io.concordat.cli.command.StatusCommand;
@@ -83,7 +87,7 @@ public final class Main implements Runnable {
               concordat cluster up c           start them
               cd c; concordat counter add hits write, through the leader, to a majority of disks
               concordat status                 who leads, and that all states are equal
-              concordat counter get hits       read linearizably, whichever node was killed
+              concordat member --help          add, replace and remove nodes while the cluster runs
               concordat bench --service counter --outstanding 64   how fast, and nothing lost
               concordat sim --seeds 1..100     the same code under simulated faults
               concordat cluster down c         stop them;  --help: everything else""";
@@ -213,6 +217,10 @@ public final class Main implements Runnable {
         all.put("cluster", ClusterCommand.class);
         all.put("status", StatusCommand.class);
         all.put("health", HealthCommand.class);
+        all.put("member", MemberCommands.class);
+        all.put("join", JoinCommand.class);
+        all.put("client", ClientCommands.class);
+        all.put("upgrade", UpgradeCommand.class);
         all.put("leader", LeaderCommand.class);
         all.put("snapshot", SnapshotCommand.class);
         all.put("session", SessionCommand.class);

@@ -3,6 +3,7 @@ package io.concordat.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.gates.SourceTree;
+import io.concordat.node.PortAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -43,7 +44,17 @@ class ConfigTest {
     @Test
     void effectiveValuesSayWhereTheyComeFrom() {
         String dir = home.resolve("c").toString();
-        Ran.concordat("init", dir, "--nodes", "1", "--set", "raft.election-timeout=1s", "--set", "log.sync=false")
+        Ran.concordat(
+                        "init",
+                        dir,
+                        "--nodes",
+                        "1",
+                        "--base-port",
+                        freePorts(),
+                        "--set",
+                        "raft.election-timeout=1s",
+                        "--set",
+                        "log.sync=false")
                 .exits(0);
         Map<String, Map<String, Object>> node = printed(Ran.json("config", "print", dir + "/node-1"));
         assertThat(node.get("raft.election-timeout"))
@@ -59,7 +70,8 @@ class ConfigTest {
     @Test
     void aClusterShowsTheValuesOfItsNodesAndSaysWhenTheyDiffer() throws Exception {
         String dir = home.resolve("c").toString();
-        Ran.concordat("init", dir, "--set", "log.sync=false").exits(0);
+        Ran.concordat("init", dir, "--base-port", freePorts(), "--set", "log.sync=false")
+                .exits(0);
         assertThat(printed(Ran.json("config", "print", "--cluster", dir)).get("log.sync"))
                 .containsEntry("value", "false")
                 .containsEntry("from", "node.toml");
@@ -78,6 +90,11 @@ class ConfigTest {
                         .exits(2)
                         .err())
                 .contains("services has no effect under [settings]", "[[group]]");
+    }
+
+    /** The command asks the nodes for changes. */
+    private static String freePorts() {
+        return Integer.toString(PortAllocator.freeRun(30));
     }
 
     private static Map<String, Map<String, Object>> printed(Ran ran) {

@@ -6,6 +6,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.client.internal.Durations;
@@ -143,7 +144,7 @@ public final class ClusterChanges {
         long deadline = client.deadline(timeout);
         AtomicBoolean deferred = new AtomicBoolean();
         CompletableFuture<Configuration> first = run(timeout, (next, survey) -> {
-            Configuration edited = edit.apply(next, survey);
+            Configuration edited = Invitation.tidied(edit.apply(next, survey));
             // A node takes an address of its file that no epoch has certified for a local one, and keeps it.
             deferred.set(next.epoch() == 1 && movesAMember(next, edited));
             return deferred.get() ? next : edited.equals(next) ? null : edited;

@@ -235,10 +235,8 @@ final class RunningChange {
 
     /** The time of an idle group stands still. Every release can execute the end of a session that does not exist. */
     private void tick(Survey survey) {
-        Bytes session = new ByteWriter(16)
-                .u64(client.random.nextLong())
-                .u64(client.random.nextLong())
-                .toBytes();
+        // The only one that a node may end while it joins.
+        Bytes session = Bytes.wrap(new byte[16]);
         long began = client.now();
         order(id -> Messages.end(client, id, 0, session, client.timeoutMillis(deadline)), failure -> {
             if (failure == null) {

@@ -160,6 +160,11 @@ public final class Bundle {
         return of(Kind.END, from, 0, 0, 0, 0, payload, by);
     }
 
+    /** Whether this is an END at index 0 of the session with the id zero. It only advances cluster time. */
+    public boolean endsNothing() {
+        return kind() == Kind.END && !isChange() && payload().equals(Bytes.wrap(new byte[Long.BYTES + 16]));
+    }
+
     /**
      * An END that asks to end the epoch. The session id is used once. Result: the number of the next epoch, u64.
      *

@@ -36,7 +36,8 @@ public enum ErrorCode {
             "A limit of the node is reached; the request was rejected.",
             "Send less, or later; see limits.*."),
     NO_SPACE(Outcome.REFUSED, true, 3, "The node's disk is nearly full.", "Free disk space. Reads still work."),
-    NO_SUCH_NODE(Outcome.REFUSED, false, 2, "The group has no such member.", "`concordat status` lists the members."),
+    NO_SUCH_NODE(
+            Outcome.REFUSED, false, 2, "The group has no such member.", "`concordat member ls` lists the members."),
     TRANSFER_FAILED(
             Outcome.REFUSED,
             false,
@@ -98,9 +99,18 @@ public enum ErrorCode {
             "No limit is stored for this name.",
             "Give --rate and --per, or store one with `limit set`."),
     WRONG_CLUSTER(Outcome.REFUSED, false, 8, "The other side belongs to another cluster.", "Check --cluster."),
-    WRONG_IDENTITY(Outcome.REFUSED, false, 8, "The key is not enrolled, or not for this role.", "Check the key file."),
+    WRONG_IDENTITY(
+            Outcome.REFUSED,
+            false,
+            8,
+            "The key is not enrolled, or not for this role. A join token works once, and expires.",
+            "Check the key file, and `concordat client ls`."),
     WRONG_CONFIGURATION(
-            Outcome.REFUSED, false, 8, "The agreed configuration differs.", "Use the same cluster.toml on all nodes."),
+            Outcome.REFUSED,
+            false,
+            8,
+            "The agreed configuration differs.",
+            "Use the same cluster.toml on all nodes, and change a running cluster with `concordat config set`."),
     WRONG_VERSION(Outcome.REFUSED, false, 8, "The versions do not overlap.", "Upgrade the older side."),
     DIRECTORY_IN_USE(Outcome.REFUSED, false, 1, "Another process holds the node directory.", "Stop it first."),
     STORAGE_FAILED(
@@ -155,8 +165,8 @@ public enum ErrorCode {
             Outcome.REFUSED,
             true,
             1,
-            "A node or group was not ready in time.",
-            "Look at the node's log: `concordat cluster logs`.");
+            "A node or group was not ready in time, to serve or for a change.",
+            "See `concordat member ls`, and the node's log: `concordat cluster logs`.");
 
     /** Whether the command was refused or may have been executed. */
     public enum Outcome {

@@ -1,5 +1,7 @@
 package io.concordat.node;
 
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.NodeMain.LogRotation;
@@ -41,8 +43,7 @@ public final class NodeProcesses {
     private static final int LAST_LINES = 12;
     private static final int MAX_READ = 1 << 20;
 
-    private final Path directory;
-    private final ClusterFile cluster;
+    private final NodeHomes homes;
     private final String classPath;
     private final LaunchCustomizer launching;
 
@@ -62,8 +63,7 @@ public final class NodeProcesses {
     }
 
     public NodeProcesses(Path directory, String classPath, LaunchCustomizer launching) {
-        this.directory = directory.toAbsolutePath().normalize();
-        this.cluster = ClusterFile.read(directory.resolve(ClusterFile.NAME));
+        this.homes = new NodeHomes(directory.toAbsolutePath().normalize());
         // Nodes run in their own directories.
         this.classPath = Arrays.stream(classPath.split(File.pathSeparator, -1))
                 .map(entry -> new File(entry).getAbsolutePath())
@@ -71,28 +71,52 @@ public final class NodeProcesses {
         this.launching = launching;
     }
 
+    /** Whether {@code directory} has a cluster.toml, or holds a node that has joined a cluster. */
+    public static boolean hasCluster(Path directory) {
+        return !Files.notExists(NodeHomes.shared(directory).resolve(ClusterFile.NAME));
+    }
+
+    /** Where {@link #cluster} and the identity of a client are. */
+    public Path clientDirectory() {
+        return homes.shared();
+    }
+
+    /** Epoch 0. */
     public ClusterFile cluster() {
-        return cluster;
+        return homes.first();
+    }
+
+    /** The newest epochs that the directory or one of its nodes has stored. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public EpochHistory history() {
+        return homes.history();
     }
 
     public Path home(int node) {
-        return directory.resolve("node-" + node);
+        return homes.of(node);
     }
 
     /** Is {@code node.log}, or {@code data/.node.log} if the node's directory is read-only. */
     public Path log(int node) {
-        Path usual = home(node).resolve("node.log");
-        Path other = home(node).resolve(NodeFile.DATA).resolve(".node.log");
-        boolean writable = Files.isWritable(Files.exists(usual) ? usual : home(node));
-        return Files.exists(other) || (!writable && Files.isWritable(home(node).resolve(NodeFile.DATA)))
-                ? other
-                : usual;
+        Path home = home(node);
+        Path usual = home.resolve("node.log");
+        Path other = home.resolve(NodeFile.DATA).resolve(".node.log");
+        boolean writable = Files.isWritable(Files.exists(usual) ? usual : home);
+        return Files.exists(other) || (!writable && Files.isWritable(home.resolve(NodeFile.DATA))) ? other : usual;
     }
 
+    /** All that have a directory here, also those that were removed from the cluster. */
     public List<Integer> nodes() {
-        return cluster.nodes().stream()
-                .map(ClusterFile.NodeEntry::node)
-                .filter(n -> Files.isDirectory(home(n)))
+        return List.copyOf(homes.all().keySet());
+    }
+
+    /** Those of {@link #nodes} that {@link #history} does not show as removed. */
+    public List<Integer> members() {
+        EpochHistory history = history();
+        Configuration newest = history.configuration();
+        return nodes().stream()
+                .filter(node ->
+                        history.roster().member(node).isPresent() || (newest != null && node > newest.lastNode()))
                 .toList();
     }
 
@@ -106,9 +130,9 @@ public final class NodeProcesses {
         return DirectoryHolder.pid(home(node)).isPresent();
     }
 
-    /** Starts every node that does not run, waits until each says it is ready. Returns those it started. */
+    /** Starts every member that does not run, waits until each says it is ready. Returns those it started. */
     public List<Integer> startAll(Duration timeout) throws IOException, TimeoutException {
-        return startAll(nodes(), timeout);
+        return startAll(members(), timeout);
     }
 
     /** As {@link #startAll(Duration)}, of {@code chosen} alone. */
@@ -167,7 +191,7 @@ public final class NodeProcesses {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         NodeMemory.environment().forEach(builder.environment()::putIfAbsent);
         launching.prepare(node, builder);
-        return new Starting(node, builder.start(), from);
+        return new Starting(node, builder.start(), log, from);
     }
 
     private void awaitReady(Starting starting, long deadline) throws IOException, TimeoutException {
@@ -187,7 +211,7 @@ public final class NodeProcesses {
     }
 
     private String since(Starting starting) throws IOException {
-        return end(log(starting.node), Files.size(log(starting.node)) - starting.logFrom);
+        return end(starting.log, Files.size(starting.log) - starting.logFrom);
     }
 
     /** The last {@code bytes} of a log that may have grown for years, and never more than {@link #MAX_READ}. */
@@ -283,7 +307,7 @@ public final class NodeProcesses {
         }
     }
 
-    private record Starting(int node, Process process, long logFrom) {}
+    private record Starting(int node, Process process, Path log, long logFrom) {}
 
     /**
      * How a node's process bounds its memory beside the heap, and how long its collector may stop it.

@@ -54,6 +54,7 @@ public final class RunningNode extends HostedNode {
 
     private volatile ClusterMember listening;
     private @Nullable HttpPort http;
+    private @Nullable SelfPromotion promotion;
     private ClusterConnection.@Nullable Groups clients;
     private long clientsEpoch;
     private volatile boolean closed;
@@ -154,6 +155,8 @@ public final class RunningNode extends HostedNode {
         synchronized (ports) {
             http = HttpPort.open(this, directory.own().settings());
             epochs.fronts.follow(this, this::withLearners);
+            promotion = SelfPromotion.start(
+                    id(), directory.home(), directory.epochs().file(), epochs.known());
         }
         epochs.onChange(this::followEpoch);
         if (secret != null) {
@@ -317,7 +320,7 @@ public final class RunningNode extends HostedNode {
 
     private void closeFronts() {
         synchronized (ports) {
-            NodeShutdown.closeEach(epochs.fronts, http);
+            NodeShutdown.closeEach(promotion, epochs.fronts, http);
         }
     }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Base64;
+import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +46,23 @@ public final class EpochsFile {
             return first.history();
         } catch (IOException e) {
             throw ConfigRefused.usage("cannot read " + file + ": " + FileErrors.describe(e), "a readable file");
+        }
+    }
+
+    /** The latest epoch that one of {@code directories} proves. Files that cannot be read or verified are ignored. */
+    public static EpochHistory newest(List<Path> directories, ClusterFile first) {
+        EpochHistory newest = first.history();
+        for (Path directory : directories) {
+            newest = later(directory, first, newest);
+        }
+        return newest;
+    }
+
+    private static EpochHistory later(Path directory, ClusterFile first, EpochHistory known) {
+        try {
+            return isNewer(directory.resolve(NAME), known) ? read(directory, first) : known;
+        } catch (IOException | ConfigRefused e) {
+            return known;
         }
     }
 

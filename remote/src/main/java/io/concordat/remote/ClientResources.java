@@ -138,6 +138,10 @@ final class ClientResources {
         }
     }
 
+    ClusterFile first() {
+        return cluster;
+    }
+
     /** The cluster in the newest epoch whose configuration is known. */
     ClusterFile present() {
         Configuration configuration = epochs.history().configuration();

@@ -48,6 +48,12 @@ public final class ClusterConnection implements AutoCloseable {
         return new ClusterConnection(KnownCluster.in(directory, cluster), identity, group);
     }
 
+    /** As above, from epochs that are verified already. No file is read or written. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public static ClusterConnection open(ClusterFile first, EpochHistory history, ClientFile identity, String group) {
+        return new ClusterConnection(new KnownCluster(first, history, null), identity, group);
+    }
+
     public static Thread callbackThread(Runnable task) {
         return new OwnedThreads().create("concordat-callback", task);
     }

@@ -130,6 +130,12 @@ public final class ConcordatAdmin implements AutoCloseable {
         return changes;
     }
 
+    /** Epoch 0. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public ClusterFile first() {
+        return connected.resources.first();
+    }
+
     /** The epochs that this client has verified so far. */
     @SuppressWarnings("exports") // for the other modules of Concordat
     public EpochHistory history() {

@@ -1,9 +1,9 @@
 package io.concordat.cli.bench;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.concordat.change.Roster;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.bench.LoadGenerator.Meter;
-import io.concordat.files.ClusterFile;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -14,20 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
-import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 
 /** One benchmark: warm-up, measured window, then the outcome of every operation, and the values read back. */
 public final class Bench {
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
-
     private final BenchPlan plan;
     /** The first of them is asked for statistics. */
     private final ClusterConnection connection;
@@ -36,6 +30,7 @@ public final class Bench {
     private final Meter meter = new Meter();
     private final int held;
     private final int waiters;
+    private Duration window = Duration.ZERO;
 
     /**
      * Sessions are dealt out to {@code connections}, one or more; {@code held} locks are held and {@code waiters} wait
@@ -50,17 +45,19 @@ public final class Bench {
         this.waiters = waiters;
     }
 
-    /** The statistics, by the keys of the JSON result. */
-    public Map<String, Object> run(Duration timeout) throws InterruptedException {
+    /** The statistics, by the keys of the JSON result. {@code over} ends the measurement early. */
+    public Map<String, Object> run(Duration timeout, BooleanSupplier over) throws InterruptedException {
         load.open(timeout);
         BenchWorkload.hold(connection.client(), held, waiters, timeout);
         LoadGenerator driver = new LoadGenerator(plan, load, meter);
         driver.start();
         LoadGenerator.sleep(plan.warmup());
+        ServerStatistics servers = new ServerStatistics(connection.client());
         Sample before = moment();
         meter.begin();
-        LoadGenerator.sleep(plan.duration());
+        window = servers.watch(plan.duration(), over);
         meter.end();
+        servers.finish();
         Sample after = moment();
         ClientOptions.await(driver.stop(), plan.retryTime());
         long readBack = 0;
@@ -74,19 +71,19 @@ public final class Bench {
             wrongKeys = wrongKeys(values, load::acknowledged);
         }
         load.close();
-        return statistics(before, after, readBack, wrongKeys);
+        return statistics(servers, before, after, readBack, wrongKeys);
     }
 
-    private Map<String, Object> statistics(Sample before, Sample after, long readBack, int wrongKeys) {
-        ServerStatistics servers = new ServerStatistics(before.nodes, after.nodes);
+    private Map<String, Object> statistics(
+            ServerStatistics servers, Sample before, Sample after, long readBack, int wrongKeys) {
         double seconds = (after.nanos - before.nanos) / 1e9;
-        double measured = plan.duration().toNanos() / 1e9;
+        double measured = window.toNanos() / 1e9;
         double ops = Math.max(1, meter.completed.sum());
         double clientCpu = after.clientCpuSeconds - before.clientCpuSeconds;
         double serverCpu = servers.sum(StatusReply::getCpuSeconds);
-        ClusterFile cluster = connection.cluster();
-        Map<String, Object> out = Json.object("service", plan.service(), "protocol", cluster.protocol());
-        out.put("nodes", cluster.nodes().size());
+        Roster roster = connection.client().history().roster();
+        Map<String, Object> out = Json.object("service", plan.service(), "protocol", roster.protocol());
+        out.put("nodes", roster.voters().size());
         out.put("sessions", plan.sessions());
         out.put("outstanding", plan.outstanding());
         out.put("payloadBytes", plan.payloadBytes());
@@ -126,6 +123,9 @@ public final class Bench {
                 "otherLoadPercent",
                 seconds <= 0 ? 0 : after.machine.othersPercent(before.machine, clientCpu + serverCpu));
         out.put("longestPauseMillis", servers.longestPauseMillis());
+        if (after.epoch > before.epoch) {
+            out.put("changes", after.epoch - before.epoch);
+        }
         if (plan.rate() > 0) {
             out.put("offeredPerSecond", plan.rate());
             out.put("busy", meter.busy.sum());
@@ -136,26 +136,13 @@ public final class Bench {
     }
 
     private Sample moment() {
-        TreeMap<Integer, CompletableFuture<StatusReply>> asked = new TreeMap<>();
-        connection
-                .client()
-                .nodes()
-                .forEach(n -> asked.put(n, connection.client().status(n, 0, STATUS_TIMEOUT)));
-        TreeMap<Integer, StatusReply> nodes = new TreeMap<>();
-        asked.forEach((node, future) -> {
-            StatusReply status = future.handle((s, e) -> s).join();
-            if (status != null) {
-                nodes.put(node, status);
-            }
-        });
         double cpu = ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
                 ? system.getProcessCpuTime() / 1e9
                 : 0;
-        return new Sample(System.nanoTime(), cpu, nodes, MachineLoad.now());
+        return new Sample(System.nanoTime(), cpu, connection.client().epoch(), MachineLoad.now());
     }
 
-    private record Sample(
-            long nanos, double clientCpuSeconds, TreeMap<Integer, StatusReply> nodes, MachineLoad machine) {}
+    private record Sample(long nanos, double clientCpuSeconds, long epoch, MachineLoad machine) {}
 
     /**
      * What one bench does.
@@ -178,50 +165,6 @@ public final class Bench {
         /** How long an operation is retried, warm-up and measurement included, before its outcome counts as unknown. */
         Duration retryTime() {
             return warmup.plus(duration).plusSeconds(60);
-        }
-    }
-
-    /** What the nodes did between two moments. A node that restarted in between counts from its restart. */
-    record ServerStatistics(SortedMap<Integer, StatusReply> before, SortedMap<Integer, StatusReply> after) {
-        ServerStatistics {
-            before = new TreeMap<>(before);
-            after = new TreeMap<>(after);
-        }
-
-        double sum(ToDoubleFunction<StatusReply> counter) {
-            double total = 0;
-            for (StatusReply now : after.values()) {
-                StatusReply then = before.get(now.getNode());
-                double start = then == null ? 0 : counter.applyAsDouble(then);
-                double end = counter.applyAsDouble(now);
-                total += end >= start ? end - start : end;
-            }
-            return total;
-        }
-
-        boolean all(Predicate<StatusReply> fact) {
-            return !after.isEmpty() && after.values().stream().allMatch(s -> fact.test(s));
-        }
-
-        double opsPerBatch() {
-            double batches = sum(StatusReply::getBatches);
-            return batches == 0 ? 0 : sum(StatusReply::getCommands) / batches;
-        }
-
-        /** Of any node, within the last minute. */
-        long longestPauseMillis() {
-            return after.values().stream()
-                    .mapToLong(s -> s.getLongestPauseMillis())
-                    .max()
-                    .orElse(0);
-        }
-
-        long syncMicrosP50() {
-            return after.values().stream()
-                    .filter(s -> s.getLeader() == s.getNode())
-                    .mapToLong(s -> s.getSyncMicrosP50())
-                    .findFirst()
-                    .orElse(0);
         }
     }
 

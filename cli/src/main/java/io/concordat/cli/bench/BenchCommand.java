@@ -7,6 +7,8 @@ import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,6 +81,12 @@ public final class BenchCommand extends ClientCommand {
     private Duration duration = Duration.ofSeconds(15);
 
     @Option(
+            names = "--until",
+            paramLabel = "FILE",
+            description = "Stop measuring early, as soon as this file exists. Not for the limiter.")
+    private @Nullable Path until;
+
+    @Option(
             names = "--rate",
             paramLabel = "R",
             description = "Open loop: operations per second, whether or not the cluster keeps up.")
@@ -122,6 +130,9 @@ public final class BenchCommand extends ClientCommand {
         if (duration.isZero()) {
             throw CommandFailed.usage("the duration must be positive", "--duration 1s or more");
         }
+        if (until != null && service.equals("limiter")) {
+            throw CommandFailed.usage("the limiter is measured for a fixed time", "--duration without --until");
+        }
         List<ClusterConnection> connections = new ArrayList<>();
         try {
             for (int i = 0; i < clients; i++) {
@@ -151,7 +162,8 @@ public final class BenchCommand extends ClientCommand {
             throws InterruptedException {
         return service.equals("limiter")
                 ? new LimiterBench(plan, connections).run(target.timeout())
-                : new Bench(plan, connections, held, waiters).run(target.timeout());
+                : new Bench(plan, connections, held, waiters)
+                        .run(target.timeout(), () -> until != null && Files.exists(until));
     }
 
     private void print(Map<String, Object> statistics) {

@@ -1,11 +1,11 @@
 package io.concordat.cli.bench;
 
+import io.concordat.change.Roster;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.bench.Bench.BenchPlan;
 import io.concordat.client.ClientGroup;
 import io.concordat.error.ErrorCode;
-import io.concordat.files.ClusterFile;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.limiter.LimiterClient;
@@ -95,9 +95,9 @@ final class LimiterBench {
     private Map<String, Object> statistics(RateLimit limit, double seconds, long most, List<Worker> workers) {
         Histogram latency = new Histogram(3);
         workers.forEach(worker -> latency.add(worker.latency));
-        ClusterFile cluster = connections.get(0).cluster();
-        Map<String, Object> out = Json.object("service", "limiter", "protocol", cluster.protocol());
-        out.put("nodes", cluster.nodes().size());
+        Roster roster = connections.get(0).client().history().roster();
+        Map<String, Object> out = Json.object("service", "limiter", "protocol", roster.protocol());
+        out.put("nodes", roster.voters().size());
         out.put("clients", connections.size());
         out.put("threads", workers.size());
         out.put("keys", plan.keys());

@@ -42,7 +42,7 @@ public final class AdminCommands {
                 })
         int transfer(@Parameters(paramLabel = "NODE") int node, @Mixin ClientOptions target, @Mixin Output output) {
             Map<String, Map<String, Object>> led = administer(target, (connection, administration) -> {
-                connection.cluster().node(node);
+                target.member(connection, node);
                 Administration.Leadership now = ClientOptions.await(
                         administration.transferLeadership(node, target.timeout()), target.timeout());
                 return Json.object("leader", now.leader(), "term", now.term());
@@ -72,8 +72,7 @@ public final class AdminCommands {
                             + " 8 the key is not an administrator's."
                 })
         int save(
-                @Option(names = "--all", description = "Every node writes one: needed before agreed settings change.")
-                        boolean all,
+                @Option(names = "--all", description = "Every voter writes one.") boolean all,
                 @Mixin ClientOptions target,
                 @Mixin Output output) {
             if (all) {
@@ -108,7 +107,7 @@ public final class AdminCommands {
                 name = "end",
                 description = {
                     "End a session, or all sessions of a client key. Their locks are free at once, and the clients are"
-                            + " refused with SESSION_UNKNOWN. `lock ls` shows which session holds a lock, cluster.toml"
+                            + " refused with SESSION_UNKNOWN. `lock ls` shows which session holds a lock, `client ls`"
                             + " the client keys. Needs the cluster's admin.toml.",
                     ""
                 },
@@ -146,8 +145,8 @@ public final class AdminCommands {
 
     private static <T> Map<String, T> administer(
             ClientOptions target, BiFunction<ClusterConnection, Administration, T> task) {
-        return EachGroup.run(target, group -> {
-            try (ClusterConnection connection = group.connectAsAdmin()) {
+        return EachGroup.run(target.asAdmin(), group -> {
+            try (ClusterConnection connection = group.connect()) {
                 return task.apply(connection, Administration.through(connection.client()));
             }
         });

@@ -31,7 +31,7 @@ final class AllSnapshots {
     static Map<Integer, Long> save(ClusterConnection connection, Duration timeout) {
         ClusterClient client = connection.client();
         client.nodes().forEach(node -> awaitCaughtUp(client, node, timeout));
-        int matching = Protocols.named(connection.cluster().protocol())
+        int matching = Protocols.named(connection.present().protocol())
                 .replies()
                 .matchingReplies(client.nodes().size());
         awaitLagging(client, matching, timeout);
@@ -63,12 +63,15 @@ final class AllSnapshots {
         long deadline = System.nanoTime() + timeout.toNanos();
         ClusterStatus status = ClusterStatus.withoutHashes(client, timeout);
         long index = status.reachableNodes()
+                .filter(node -> client.nodes().contains(node.getNode()))
                 .map(StatusReply::getAppliedIndex)
                 .sorted(Comparator.reverseOrder())
                 .skip(matching - 1L)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
-        for (List<Integer> lagging = before(index, status); !lagging.isEmpty(); lagging = before(index, status)) {
+        for (List<Integer> lagging = before(index, status, client);
+                !lagging.isEmpty();
+                lagging = before(index, status, client)) {
             if (System.nanoTime() - deadline >= 0) {
                 throw CommandFailed.of(
                         ErrorCode.NO_QUORUM.name(),
@@ -79,13 +82,14 @@ final class AllSnapshots {
         }
     }
 
-    private static List<Integer> before(long index, ClusterStatus status) {
+    private static List<Integer> before(long index, ClusterStatus status, ClusterClient client) {
         return status.answers().entrySet().stream()
                 .filter(node -> {
                     StatusReply reply = node.getValue().status();
                     return reply == null || reply.getAppliedIndex() < index;
                 })
                 .map(Map.Entry::getKey)
+                .filter(client.nodes()::contains)
                 .toList();
     }
 }

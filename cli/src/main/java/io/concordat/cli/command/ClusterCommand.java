@@ -1,6 +1,9 @@
 package io.concordat.cli.command;
 
 import io.concordat.api.Outcome;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -8,6 +11,8 @@ import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.FileErrors;
 import io.concordat.files.HostAddress;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
@@ -31,6 +36,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,25 +57,30 @@ import picocli.CommandLine.Parameters;
 public final class ClusterCommand {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration WITHOUT_REMOVED = Duration.ofSeconds(10);
     private static final int FOLLOWED_LINES = 20;
     private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
 
-    @Command(name = "up", description = "Start every node that is not running; return when the cluster serves.")
+    @Command(name = "up", description = "Start every member that is not running; return when the cluster serves.")
     int up(@Mixin ClusterDirectory location, @Mixin Output output) throws IOException {
-        Path directory = location.directory();
         NodeProcesses processes = location.processes();
         try {
             long began = System.nanoTime();
             TreeSet<Integer> started = new TreeSet<>();
             List<Integer> more = processes.startAll(START_TIMEOUT);
+            List<Integer> leaving = justRemoved(processes);
+            if (!leaving.isEmpty() && !serves(processes)) {
+                started.addAll(processes.startAll(leaving, START_TIMEOUT));
+                began = System.nanoTime();
+            }
             do {
                 started.addAll(more);
                 Duration left = START_TIMEOUT.minusNanos(System.nanoTime() - began);
-                awaitService(directory, processes, left);
+                awaitService(processes, left);
                 // A node that was killed a moment ago may have seemed to run until now.
                 more = processes.startAll(left);
             } while (!more.isEmpty());
-            int nodes = processes.nodes().size();
+            int nodes = processes.members().size();
             output.result(
                     Json.object("started", List.copyOf(started), "nodes", nodes),
                     "up: " + nodes + " nodes, started " + started);
@@ -79,13 +90,41 @@ public final class ClusterCommand {
         }
     }
 
-    private static void awaitService(Path directory, NodeProcesses processes, Duration timeout) {
-        ClientFile identity = ClientFile.read(directory.resolve(ClientFile.NAME));
-        for (ClusterFile.GroupEntry group : processes.cluster().groups()) {
-            try (ClusterConnection connection = ClusterConnection.open(processes.cluster(), identity, group.name())) {
+    /** The stopped nodes that the last change has removed. If it was interrupted, the others still need them. */
+    private static List<Integer> justRemoved(NodeProcesses processes) {
+        EpochHistory history = processes.history();
+        return processes.nodes().stream()
+                .filter(node -> history.roster().member(node).isEmpty()
+                        && history.memberAround(history.epoch(), node).isPresent()
+                        && !processes.inUse(node))
+                .toList();
+    }
+
+    private static boolean serves(NodeProcesses processes) {
+        try {
+            awaitService(processes, WITHOUT_REMOVED);
+            return true;
+        } catch (CommandFailed e) {
+            return false;
+        }
+    }
+
+    private static void awaitService(NodeProcesses processes, Duration timeout) {
+        ClientFile identity = ClientFile.read(ClientOptions.identity(processes.clientDirectory()));
+        EpochHistory history = processes.history();
+        try {
+            // Later commands then find the members, also if all that this directory knew are gone.
+            EpochsFile.write(processes.clientDirectory(), history);
+        } catch (IOException readOnly) {
+            Output.say("note: the epochs of the nodes cannot be saved: " + FileErrors.describe(readOnly));
+        }
+        Configuration newest = history.configuration();
+        ClusterFile first = processes.cluster();
+        for (ClusterFile.GroupEntry group : (newest == null ? first : first.at(newest)).groups()) {
+            try (ClusterConnection connection = ClusterConnection.open(first, history, identity, group.name())) {
                 requireEqualSettings(processes, connection.client());
                 awaitQuery(connection.client(), timeout);
-                processes.nodes().forEach(node -> awaitJoined(connection.client(), node, timeout));
+                processes.members().forEach(node -> awaitJoined(connection.client(), node, timeout));
             } catch (CommandFailed e) {
                 if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
                     throw e;
@@ -100,7 +139,7 @@ public final class ClusterCommand {
 
     /** Nodes refuse a node whose settings differ from theirs. It refuses this client for the same reason. */
     private static void requireEqualSettings(NodeProcesses processes, ClusterClient client) {
-        for (int node : processes.nodes()) {
+        for (int node : processes.members()) {
             try {
                 ClientOptions.await(client.status(node, 0, Duration.ZERO, STATUS_TIMEOUT), STATUS_TIMEOUT);
             } catch (CommandFailed e) {
@@ -128,11 +167,13 @@ public final class ClusterCommand {
         }
     }
 
+    /** A learner follows no leader, and may need long to catch up. */
     private static void awaitJoined(ClusterClient client, int node, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout)
-                        .getLeader()
-                == 0) {
+        while (client.nodes().contains(node)
+                && ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout)
+                                .getLeader()
+                        == 0) {
             if (System.nanoTime() > deadline) {
                 throw new CommandFailed(
                         ErrorCode.NOT_READY, "node " + node + " runs, but follows no leader; see its node.log", "");
@@ -155,18 +196,35 @@ public final class ClusterCommand {
         output.result(Map.of("stopped", stopped), "down: stopped " + stopped);
     }
 
-    @Command(name = "ps", description = "List the nodes and their processes.")
+    @Command(name = "ps", description = "List the members and their processes, and removed nodes that still run.")
     void ps(@Mixin ClusterDirectory location, @Mixin Output output) {
         NodeProcesses processes = location.processes();
         List<Map<String, Object>> rows = new ArrayList<>();
+        EpochHistory history = processes.history();
         for (int node : processes.nodes()) {
-            ClusterFile.NodeEntry entry = processes.cluster().node(node);
-            String client = new HostAddress(entry.host(), entry.clientPort()).toString();
             long pid = processes.process(node).map(ProcessHandle::pid).orElse(0L);
             String state = pid == 0 && !processes.inUse(node) ? "stopped" : "running";
-            rows.add(Json.object("node", node, "pid", pid, "state", state, "client", client));
+            ClusterMember member = history.roster().member(node).orElse(null);
+            if (member != null || state.equals("running")) {
+                Map<String, Object> row = Json.object("node", node, "pid", pid, "state", state);
+                row.put("client", clientAddress(node, history));
+                if (member == null || !member.voter()) {
+                    row.put("role", member == null ? "removed" : "learner");
+                }
+                rows.add(row);
+            }
         }
         output.list(rows);
+    }
+
+    /** In the last epoch in which {@code node} was a member. */
+    private static String clientAddress(int node, EpochHistory history) {
+        return LongStream.iterate(history.epoch(), epoch -> epoch >= 0, epoch -> epoch - 1)
+                .boxed()
+                .flatMap(epoch -> history.roster(epoch).member(node).stream())
+                .map(member -> new HostAddress(member.host(), member.clientPort()).toString())
+                .findFirst()
+                .orElse("");
     }
 
     @Command(name = "logs", description = "Print the nodes' logs.")
@@ -180,8 +238,8 @@ public final class ClusterCommand {
         Integer alone = only == null ? location.numberInsteadOfDirectory() : null;
         Integer node = alone == null ? only : alone;
         NodeProcesses processes = location.processes();
-        if (node != null) {
-            processes.cluster().node(node);
+        if (node != null && !processes.nodes().contains(node)) {
+            throw CommandFailed.usage("there is no node " + node + " in this directory", "one of " + processes.nodes());
         }
         LogReader reader = new LogReader(processes, node == null ? processes.nodes() : List.of(node));
         if (follow) {
@@ -211,11 +269,11 @@ public final class ClusterCommand {
             if (argument != null && option != null && !argument.equals(option)) {
                 throw CommandFailed.usage("two directories: " + argument + " and " + option, "DIR or --cluster DIR");
             }
-            if (argument != null && Files.notExists(argument.resolve(ClusterFile.NAME))) {
+            if (argument != null && !NodeProcesses.hasCluster(argument)) {
                 throw CommandFailed.usage(
                         argument + " holds no cluster.toml", "a directory written by `concordat init`");
             }
-            return ClientOptions.located(argument != null ? argument : option);
+            return argument != null ? argument : ClientOptions.located(option);
         }
 
         NodeProcesses processes() {

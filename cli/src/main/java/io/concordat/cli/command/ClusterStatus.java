@@ -33,7 +33,8 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
 
     public static ClusterStatus ask(ClusterConnection connection, Duration timeout) {
         ClusterClient client = connection.client();
-        ClusterStatus now = new ClusterStatus(new TreeMap<>()).again(client, client.nodes(), 0, Duration.ZERO, timeout);
+        ClusterStatus now =
+                new ClusterStatus(new TreeMap<>()).again(client, client.allMembers(), 0, Duration.ZERO, timeout);
         long deadline = System.nanoTime() + COMMON_INDEX_WAIT.toNanos();
         double perSecond = 0;
         while (!now.agreesOnIndex() && System.nanoTime() < deadline) {
@@ -51,7 +52,8 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
 
     /** Cheap for the nodes, and answered also while a state machine is blocked. */
     static ClusterStatus withoutHashes(ClusterClient client, Duration timeout) {
-        return new ClusterStatus(new TreeMap<>()).again(client, client.nodes(), Long.MAX_VALUE, Duration.ZERO, timeout);
+        return new ClusterStatus(new TreeMap<>())
+                .again(client, client.allMembers(), Long.MAX_VALUE, Duration.ZERO, timeout);
     }
 
     /** Asks {@code nodes} once more, and keeps the last answers of the others. */

@@ -46,7 +46,7 @@ public final class CounterCommands {
             @Mixin ClientOptions target,
             @Mixin Output output) {
         try (ClusterConnection connection = target.connect()) {
-            int node = from == null ? 0 : connection.cluster().node(from).node();
+            int node = from == null ? 0 : target.member(connection, from);
             CounterClient counters = CounterClient.mounted(target.reader(connection, node));
             CounterResult result = ClientOptions.await(counters.get(name), target.timeout());
             if (result instanceof CounterResult.Unknown unknown) {

@@ -19,7 +19,7 @@ final class EachGroup {
 
     private EachGroup() {}
 
-    /** The results by group, in the order of cluster.toml. A failure is thrown after all groups were tried. */
+    /** The results by group, in the order of their numbers. A failure is thrown after all groups were tried. */
     static <T> Map<String, T> run(ClientOptions target, Function<ClientOptions, T> task) {
         List<ClientOptions> groups = target.eachGroup();
         if (groups.size() == 1) {

@@ -65,7 +65,7 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
                     .toList();
             // Under PBFT, one member alone must not make the group appear unhealthy.
             if (differing.size()
-                    >= Protocols.named(connection.cluster().protocol())
+                    >= Protocols.named(connection.present().protocol())
                             .replies()
                             .matchingReplies(client.nodes().size())) {
                 failure = new CommandFailed(

@@ -60,6 +60,7 @@ public final class JepsenCommand {
                 "Examples:",
                 "  concordat jepsen run --protocol raft --workload counter --nemesis kill,pause --time 60s",
                 "  concordat jepsen run --protocol raft --workload lock --nemesis partition:leader,client-pause",
+                "  concordat jepsen run --protocol raft --workload lock --nemesis members,settings,protocol,kill",
                 "  concordat jepsen run --protocol pbft --workload counter --nemesis byzantine:double-vote",
                 "  concordat jepsen run --protocol raft --workload counter --nemesis none --latency 150ms --bandwidth"
                         + " 2MiB",
@@ -97,7 +98,10 @@ public final class JepsenCommand {
                 description = "Under faults (default 60s); starting, healing and checking come on top.")
         private Duration time = Duration.ofSeconds(60);
 
-        @Option(names = "--nodes", paramLabel = "N", description = "How many (default 3 for raft, 4 for pbft).")
+        @Option(
+                names = "--nodes",
+                paramLabel = "N",
+                description = "How many (default 3 for raft, 4 for pbft and with the nemesis protocol).")
         private @Nullable Integer nodes;
 
         @Option(names = "--clients", paramLabel = "N", description = "Clients, 1 to 32 (default 16).")
@@ -188,13 +192,15 @@ public final class JepsenCommand {
             try {
                 ClusterWorkloads.named(workload);
                 List<Selection> chosen = Nemeses.select(nemeses, protocol);
-                int count = nodes != null ? nodes : GroupSize.smallest(protocol);
+                int count = nodes != null
+                        ? nodes
+                        : GroupSize.smallest(Nemeses.switchesProtocols(chosen) ? "pbft" : protocol);
                 long chosenSeed =
                         seed != null ? seed : ThreadLocalRandom.current().nextLong(1, 1_000_000_000);
                 return new RunPlan(
                                 protocol,
                                 count,
-                                port != null ? port : PortAllocator.freeRun(10 * count),
+                                port != null ? port : PortAllocator.freeRun(10 * (count + 1)),
                                 clients,
                                 rate,
                                 time,

@@ -3,6 +3,7 @@ package io.concordat.cli.command;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.change.JoinCommand;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
@@ -12,6 +13,7 @@ import io.concordat.node.RunningNode;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +42,9 @@ import picocli.CommandLine.Parameters;
             "  concordat node test/node-1 --byzantine silent --unsafe     tests only: a Byzantine member of pbft"
         })
 public final class NodeCommand extends ResultCommand {
-    @Parameters(paramLabel = "DIR/node-I", description = "A node's directory: as init makes it, or empty with --peers.")
+    @Parameters(
+            paramLabel = "DIR/node-I",
+            description = "A node's directory: as init or join makes it, or empty with --peers.")
     private Path home = Path.of("");
 
     @Option(
@@ -97,7 +101,7 @@ public final class NodeCommand extends ResultCommand {
     private boolean acceptMoved;
 
     @Override
-    public Integer call() throws StartRefused {
+    public Integer call() throws StartRefused, IOException {
         if (acceptMoved) {
             return accept();
         }
@@ -106,7 +110,9 @@ public final class NodeCommand extends ResultCommand {
                 Output.say("WARNING: --classpath names " + entry + ", which does not exist.");
             }
         }
-        NodeMain.run(home, given(), customizer());
+        UnaryOperator<HostSetup> customizer = customizer();
+        JoinCommand.stopStarted(home);
+        NodeMain.run(home, given(), customizer);
         return 0;
     }
 

@@ -8,7 +8,7 @@ public final class NodeOperations {
     /** For every client: the known epoch, u64. The answer is an {@link EpochUpdate} of group 0. */
     public static final int EPOCHS = 3;
 
-    /** No payload. The answer is a {@link NodeReport}. */
+    /** For every client. No payload. The answer is a {@link NodeReport}. */
     public static final int REPORT = 4;
 
     /** A {@link Proposal}. The answer is {@link Ready}. NOT_READY may pass; the other refusals are final. */

@@ -1,13 +1,16 @@
 package io.concordat.jepsen.cluster;
 
 import io.concordat.client.Administration;
+import io.concordat.client.MemberAddress;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
+import io.concordat.files.NodeFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.NodeProcesses;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,14 +27,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A cluster whose connections all run through a {@link Network}: each node has its own copy of {@code cluster.toml},
  * with the ports of links in the place of its peers'. Addresses are not part of the agreed configuration. Used by one
- * thread, except {@link #connect}.
+ * thread, except for connections and changes.
  */
 public final class TestedCluster implements AutoCloseable {
     private static final Duration ASKING = Duration.ofSeconds(2);
+    private static final Duration CHANGING = Duration.ofSeconds(10);
+    private static final int PORTS_PER_NODE = 10;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final Path directory;
@@ -39,14 +49,18 @@ public final class TestedCluster implements AutoCloseable {
     private final NodeProcesses processes;
     private final List<ClusterFile> seenByClients = new ArrayList<>();
     private final ClusterConnection watcher;
+    private final ConcordatAdmin admin;
+    private final MemberAddress spareAddress;
+    private final NodeFile usualNodeFile;
+    private final ExecutorService administrators = Executors.newCachedThreadPool();
 
-    private TestedCluster(Path directory, ClusterFile facts, Network network, NodeProcesses processes, int clients)
+    private TestedCluster(Path directory, ClusterFile facts, Network network, NodeProcesses processes, Layout layout)
             throws IOException {
         this.directory = directory;
         this.facts = facts;
         this.network = network;
         this.processes = processes;
-        for (int client = 0; client < clients; client++) {
+        for (int client = 0; client < layout.clients(); client++) {
             String name = client(client);
             seenByClients.add(seen(
                     facts,
@@ -59,6 +73,10 @@ public final class TestedCluster implements AutoCloseable {
                             node.publicKey())));
         }
         watcher = ClusterConnection.open(facts, ClientFile.read(directory.resolve(ClientFile.ADMIN)), "main");
+        admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN)).within(CHANGING);
+        int port = layout.port() + PORTS_PER_NODE * layout.nodes();
+        spareAddress = new MemberAddress(layout.addresses().listenAddress(layout.nodes() + 1), port, port + 1);
+        usualNodeFile = NodeFile.read(processes.home(1));
     }
 
     /**
@@ -97,8 +115,12 @@ public final class TestedCluster implements AutoCloseable {
                 directory,
                 facts,
                 new Network(layout.seed()),
-                new NodeProcesses(directory, layout.classPath(), launching),
-                layout.clients());
+                new NodeProcesses(directory, layout.classPath(), (node, process) -> {
+                    if (node <= layout.nodes()) {
+                        launching.prepare(node, process);
+                    }
+                }),
+                layout);
         for (NodeEntry self : facts.nodes()) {
             ClusterFile own = made.seen(facts, node -> made.seenBy(self, node, layout.addresses()));
             Files.writeString(directory.resolve(node(self.node())).resolve(ClusterFile.NAME), own.write());
@@ -174,8 +196,35 @@ public final class TestedCluster implements AutoCloseable {
         return processes;
     }
 
+    /** Those with which the cluster began. They stay members. */
     public List<Integer> nodes() {
         return facts.nodes().stream().map(NodeEntry::node).toList();
+    }
+
+    /** Connected without links. Any thread. */
+    public ConcordatAdmin admin() {
+        return admin;
+    }
+
+    /** The threads of changes, which {@link #finishChanges} awaits. */
+    public Executor administrators() {
+        return administrators;
+    }
+
+    /** Returns whether all changes have ended in time. */
+    public boolean finishChanges(Duration time) throws InterruptedException {
+        administrators.shutdown();
+        return administrators.awaitTermination(time.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** For one more node: the ten ports after those of the last node. */
+    public MemberAddress spareAddress() {
+        return spareAddress;
+    }
+
+    /** The settings with which the nodes began. */
+    public NodeFile usualNodeFile() {
+        return usualNodeFile;
     }
 
     /** Opens a connection of a client, through its own links. Any thread. */
@@ -190,8 +239,14 @@ public final class TestedCluster implements AutoCloseable {
     }
 
     public Map<Integer, StatusReply> status(long atIndex, Duration wait) throws InterruptedException {
+        return status(nodes(), atIndex, wait);
+    }
+
+    /** Also of nodes that have joined. */
+    public Map<Integer, StatusReply> status(List<Integer> nodes, long atIndex, Duration wait)
+            throws InterruptedException {
         Map<Integer, CompletableFuture<StatusReply>> asked = new TreeMap<>();
-        nodes().forEach(node -> asked.put(node, watcher.client().status(node, atIndex, wait, ASKING.plus(wait))));
+        nodes.forEach(node -> asked.put(node, watcher.client().status(node, atIndex, wait, ASKING.plus(wait))));
         Map<Integer, StatusReply> answers = new TreeMap<>();
         for (Map.Entry<Integer, CompletableFuture<StatusReply>> entry : asked.entrySet()) {
             try {
@@ -208,7 +263,7 @@ public final class TestedCluster implements AutoCloseable {
     public Optional<Integer> leader() throws InterruptedException {
         return status().values().stream()
                 .filter(status -> leads(status.getRole()))
-                .max(java.util.Comparator.comparingLong(StatusReply::getTerm))
+                .max(Comparator.comparingLong(StatusReply::getEpoch).thenComparingLong(StatusReply::getTerm))
                 .map(StatusReply::getNode);
     }
 
@@ -244,6 +299,8 @@ public final class TestedCluster implements AutoCloseable {
     /** Stops all processes. */
     @Override
     public void close() {
+        administrators.shutdownNow();
+        admin.close();
         watcher.close();
         processes.stopAll();
         network.close();

@@ -45,7 +45,7 @@ final class ByzantineFault {
     private static Optional<Fault> inject(NemesisContext context, String kind)
             throws IOException, InterruptedException {
         Optional<Integer> chosen = context.byzantine();
-        if (chosen.isEmpty() && !context.allRecovered()) {
+        if (context.switchesProtocols() || (chosen.isEmpty() && !context.allRecovered())) {
             return Optional.empty();
         }
         int wanted = chosen.isPresent() ? chosen.get() : nextPrimary(context);

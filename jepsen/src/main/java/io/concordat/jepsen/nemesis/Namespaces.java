@@ -74,6 +74,8 @@ final class Namespaces implements Addresses, AutoCloseable {
             ip("addr", "add", listenAddress(node) + "/22", "dev", bridge);
             ip("addr", "add", sourceAddress(node) + "/22", "dev", bridge);
         }
+        // For a node that joins.
+        ip("addr", "add", listenAddress(nodes + 1) + "/22", "dev", bridge);
         ip("link", "set", bridge, "up");
     }
 

@@ -51,6 +51,9 @@ public final class Nemeses {
             NodeFaults.memory(),
             RequestFaults.transfer(),
             RequestFaults.snapshot(),
+            ChangeFaults.members(),
+            ChangeFaults.settings(),
+            ChangeFaults.protocol(),
             ByzantineFault.nemesis(),
             RequestFaults.clientCrash(),
             RequestFaults.clientPause());
@@ -97,7 +100,20 @@ public final class Nemeses {
                 chosen.add(select(fields[0], fields.length < 2 ? "" : fields[1], protocol));
             }
         }
+        if (switchesProtocols(chosen) && names(chosen, "byzantine")) {
+            throw new IllegalArgumentException("'protocol' switches to raft, which tolerates no 'byzantine' node");
+        }
         return chosen;
+    }
+
+    /** Whether the user has named the nemesis that needs the nodes of PBFT under either protocol. */
+    public static boolean switchesProtocols(List<Selection> chosen) {
+        return names(chosen, ChangeFaults.PROTOCOL);
+    }
+
+    private static boolean names(List<Selection> chosen, String name) {
+        return chosen.stream()
+                .anyMatch(one -> one.named() && one.nemesis().name().equals(name));
     }
 
     private static Selection select(String name, String target, String protocol) {

@@ -36,6 +36,9 @@ public final class NemesisContext {
     /** Nodes that cannot reach a quorum because links are cut. */
     private final TreeSet<Integer> cutOff = new TreeSet<>();
 
+    private final Map<String, ChangeSeries> series = new TreeMap<>();
+
+    private boolean switchesProtocols;
     private boolean linksTaken;
     /** Whether the next fault may leave the cluster without a quorum. */
     private boolean mayStopAll;
@@ -162,7 +165,8 @@ public final class NemesisContext {
     }
 
     private int spareNodes() {
-        return (nodes().size() - 1) / (cluster.facts().protocol().equals("pbft") ? 3 : 2);
+        return (nodes().size() - 1)
+                / (switchesProtocols || cluster.facts().protocol().equals("pbft") ? 3 : 2);
     }
 
     /**
@@ -194,6 +198,20 @@ public final class NemesisContext {
 
     void release(List<Integer> nodes) {
         taken.removeAll(nodes);
+    }
+
+    /** The administrator of a nemesis that makes changes. */
+    ChangeSeries series(String nemesis) {
+        return series.computeIfAbsent(nemesis, name -> new ChangeSeries(cluster.administrators()));
+    }
+
+    /** From now on either protocol may be in force. */
+    void switchProtocols() {
+        switchesProtocols = true;
+    }
+
+    boolean switchesProtocols() {
+        return switchesProtocols;
     }
 
     /** The node that is or was Byzantine in this run. */

@@ -107,7 +107,7 @@ public final class ClusterUnderTest implements BeforeEachCallback {
             RunPlan plan = new RunPlan(
                     options.protocol,
                     options.nodes,
-                    PortAllocator.freeRun(10 * options.nodes),
+                    PortAllocator.freeRun(10 * (options.nodes + 1)),
                     CLIENTS,
                     RATE,
                     options.time,

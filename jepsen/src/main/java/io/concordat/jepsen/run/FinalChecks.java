@@ -8,6 +8,7 @@ import io.concordat.remote.ClusterConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -52,7 +53,10 @@ final class FinalChecks {
             for (int node : cluster.nodes()) {
                 cluster.processes().signal(node, "CONT");
             }
-            cluster.processes().startAll(LIMIT);
+            cluster.processes().startAll(cluster.nodes(), LIMIT);
+            if (!cluster.finishChanges(LIMIT)) {
+                return unfinished("a change has not ended within " + LIMIT.toSeconds() + " s of healing");
+            }
         } catch (IOException | TimeoutException e) {
             return unfinished("a node does not start again: " + e.getMessage());
         }
@@ -89,14 +93,15 @@ final class FinalChecks {
                     .max()
                     .orElse(0);
             Map<Integer, String> hashes = new TreeMap<>();
-            cluster.status(index, STATUS_WAIT).forEach((node, status) -> {
+            List<Integer> members = cluster.processes().members();
+            cluster.status(members, index, STATUS_WAIT).forEach((node, status) -> {
                 if (status.getStateIndex() == index && !status.getStateHash().isEmpty()) {
                     hashes.put(
                             node,
                             Bytes.wrap(status.getStateHash().toByteArray()).toHex());
                 }
             });
-            if (hashes.size() == cluster.nodes().size()) {
+            if (hashes.size() == members.size()) {
                 return new Findings("", index, hashes);
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);

@@ -1,6 +1,7 @@
 package io.concordat.jepsen.run;
 
 import io.concordat.jepsen.cluster.LinkConditions;
+import io.concordat.jepsen.nemesis.Nemeses;
 import io.concordat.jepsen.nemesis.Nemeses.Selection;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,9 @@ public record RunPlan(
         if (nodes < 1 || clients < 1 || clients > MAX_CLIENTS || !(rate > 0) || time.isNegative()) {
             throw new IllegalArgumentException(
                     "a run has at least one node, 1 to " + MAX_CLIENTS + " clients and a rate above 0");
+        }
+        if (nodes < 4 && Nemeses.switchesProtocols(nemeses)) {
+            throw new IllegalArgumentException("'protocol' switches to pbft, which needs four nodes, not " + nodes);
         }
         return this;
     }

@@ -76,6 +76,15 @@ class NemesesTest {
     }
 
     @Test
+    void aByzantineNodeIsNotCombinedWithASwitchToRaft() {
+        assertThatThrownBy(() -> Nemeses.select("protocol,byzantine", "pbft")).hasMessageContaining("tolerates no");
+        assertThat(Nemeses.switchesProtocols(Nemeses.select("members,protocol", "raft")))
+                .isTrue();
+        assertThat(Nemeses.switchesProtocols(Nemeses.select("members,settings", "raft")))
+                .isFalse();
+    }
+
+    @Test
     void logLinesAboutAByzantineNodeAreCountedFromNowOn(@TempDir Path home) throws IOException {
         Path directory = home.resolve("cluster");
         new ClusterInit(directory, "pbft", 4, List.of("127.0.0.1"), 20_000, Map.of(), false).write();

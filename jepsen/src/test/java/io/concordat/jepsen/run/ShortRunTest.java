@@ -35,6 +35,9 @@ class ShortRunTest {
     @RegisterExtension
     static final ClusterUnderTest PBFT = ClusterUnderTest.of("pbft", 4).lasting(TIME);
 
+    @RegisterExtension
+    static final ClusterUnderTest FOUR_OF_RAFT = ClusterUnderTest.of("raft", 4).lasting(TIME);
+
     @Test
     void oneOnEachProtocolIsLinearizable() throws IOException {
         areLinearizable(
@@ -56,6 +59,20 @@ class ShortRunTest {
             })
     void areLinearizable(String workload, String onRaft, String onPbft) throws IOException {
         areLinearizable(run(RAFT.under(onRaft), workload), run(PBFT.under(onPbft), workload));
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest(name = "{0}: {1} under {2}")
+    @CsvSource(
+            delimiter = ' ',
+            value = {"counter raft members,settings,protocol,kill", "lock pbft members,settings,protocol,partition"})
+    void changesAmongFaultsAreLinearizable(String workload, String protocol, String nemeses) {
+        RunResult result = run((protocol.equals("raft") ? FOUR_OF_RAFT : PBFT).under(nemeses), workload)
+                .join();
+        result.assertLinearizable();
+        for (String changing : List.of("members", "settings", "protocol")) {
+            assertThat(result.counts().get(changing).signs()).as(changing).isPositive();
+        }
     }
 
     private static CompletableFuture<RunResult> run(ClusterUnderTest cluster, String workload) {

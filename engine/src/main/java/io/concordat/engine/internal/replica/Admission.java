@@ -183,8 +183,8 @@ public final class Admission {
         if (!bundle.clientKey().equals(client.clientKey())) {
             return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "another key than this connection's");
         }
-        boolean allowed = bundle.kind() != Bundle.Kind.END || client.admin();
-        if (!allowed || context.setup().signing() && !keys.maySend(bundle)) {
+        boolean allowed = bundle.kind() != Bundle.Kind.END || client.admin() || keys.isInvitedTo(bundle);
+        if (!allowed || (context.setup().signing() && !keys.maySend(bundle))) {
             return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is not enrolled for this");
         }
         return null;
@@ -226,6 +226,10 @@ public final class Admission {
         boolean follows = now.role() == Role.FOLLOWER && now.leader() != 0;
         if (!now.role().leads() && !(header.getAnywhere() && follows)) {
             refuse(client, header, new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", now.leader(), true));
+            return;
+        }
+        if (keys.isToken(client.clientKey())) {
+            refuse(client, header, new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is only for joining"));
             return;
         }
         Bytes query = frame.joinedPayload();

@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
 import io.concordat.error.ErrorCode;
@@ -54,11 +55,7 @@ public final class NodeAdministration {
                     answer.with(groups.history()
                             .after(ByteReader.all(frame.joinedPayload(), ByteReader::u64))
                             .encode());
-                case NodeOperations.REPORT ->
-                    forAdministrators(
-                            answer,
-                            () -> CompletableFuture.completedFuture(
-                                    readiness.report().encode()));
+                case NodeOperations.REPORT -> answer.with(readiness.report().encode());
                 case NodeOperations.NEW_KEY ->
                     forAdministrators(
                             answer,
@@ -66,13 +63,14 @@ public final class NodeAdministration {
                                     node.epochs().newKey()));
                 case NodeOperations.READY -> {
                     Proposal proposal = ByteReader.all(frame.joinedPayload(), Proposal::decode);
-                    forAdministrators(answer, () -> readiness.sign(proposal).thenApply(ready -> {
+                    Operation sign = () -> readiness.sign(proposal).thenApply(ready -> {
                         LOG.info(
-                                "Audit: administrator {} asks for {}, and this node is ready",
+                                "Audit: the key {} asks for {}, and this node is ready",
                                 client.clientKey().toHex(),
                                 proposal.next());
                         return ready.encode(new ByteWriter(80)).toBytes();
-                    }));
+                    });
+                    forAdministratorsAndInvited(answer, proposal.next(), sign);
                 }
                 default -> {
                     return false;
@@ -87,7 +85,33 @@ public final class NodeAdministration {
     private void forAdministrators(Answer answer, Operation operation) {
         if (!isAdministrator(answer.client())) {
             answer.refuse(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's");
-        } else if (!open.take(1)) {
+        } else {
+            run(answer, operation);
+        }
+    }
+
+    private void forAdministratorsAndInvited(Answer answer, Configuration next, Operation operation) {
+        Configuration newest = groups.history().configuration();
+        Invitation invitation = newest == null
+                ? null
+                : Invitation.of(newest, answer.client().clientKey()).orElse(null);
+        if (newest == null || invitation == null) {
+            forAdministrators(answer, operation);
+        } else if (next.epoch() != newest.epoch() + 1) {
+            answer.refuse(ErrorCode.NOT_READY, "it is in epoch " + newest.epoch());
+        } else {
+            String violation = invitation.violation(
+                    newest, next, node.setup().runtime().clock().wallMillis() / 1_000);
+            if (violation == null) {
+                run(answer, operation);
+            } else {
+                answer.refuse(ErrorCode.WRONG_IDENTITY, violation);
+            }
+        }
+    }
+
+    private void run(Answer answer, Operation operation) {
+        if (!open.take(1)) {
             answer.refuse(ErrorCode.NOT_READY, OPEN_REQUESTS + " requests of administrators are open");
         } else {
             node.setup().runtime().pool().execute(() -> {

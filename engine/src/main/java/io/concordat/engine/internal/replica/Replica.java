@@ -148,8 +148,10 @@ final class Replica extends ReplicaLoop {
                 !setup.protocol().promises().logsPrecedeCommitment());
         this.batcher = new Batcher(context, protocol, pending, progress, this);
         this.proofs = new ProofService(context, applier);
-        EnrolledKeys keys =
-                new EnrolledKeys(setup.genesis(), context.parts().node.verifier());
+        EnrolledKeys keys = new EnrolledKeys(
+                setup.genesis(),
+                context.history().configuration(),
+                context.parts().node.verifier());
         this.peers = context.parts().peers;
         this.traffic = traffic(keys);
         this.snapshots = new ReplicaSnapshots(

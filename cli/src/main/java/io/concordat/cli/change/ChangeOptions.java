@@ -1,0 +1,50 @@
+package io.concordat.cli.change;
+
+import io.concordat.cli.ClientOptions;
+import io.concordat.cli.Output;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.remote.ConcordatAdmin;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The cluster, the timeout and the output: mixed into every command that changes a cluster. */
+public final class ChangeOptions {
+    private static final Duration USUAL = Duration.ofSeconds(30);
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "DIR",
+            description = "The cluster's directory, with admin.toml (else CONCORDAT_CLUSTER, else the nearest one"
+                    + " upward).")
+    private @Nullable Path cluster;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "How long to try (default 30s, and longer while a member is catching up).")
+    private @Nullable Duration timeout;
+
+    @Mixin
+    public final Output output = new Output();
+
+    Path directory() {
+        return ClientOptions.located(cluster);
+    }
+
+    /** Connects as the administrator. {@code change} is repeated after a timeout during which a member has advanced. */
+    public <T> T apply(Function<ConcordatAdmin, T> change) {
+        Path directory = directory();
+        Duration limit = timeout == null ? USUAL : timeout;
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(
+                        directory.resolve(ClientFile.ADMIN), directory.resolve(ClusterFile.NAME), limit);
+                CatchingUp progress = new CatchingUp(output)) {
+            ConcordatAdmin watched = admin.onProgress(progress);
+            return timeout == null ? progress.whileAdvancing(() -> change.apply(watched)) : change.apply(watched);
+        }
+    }
+}

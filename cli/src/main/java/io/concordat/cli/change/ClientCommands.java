@@ -1,0 +1,182 @@
+package io.concordat.cli.change;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.cli.ClientOptions;
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
+import io.concordat.client.ClientException;
+import io.concordat.client.ClusterChanges;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.SecretFile;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.Json;
+import io.concordat.node.NodeProcesses;
+import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.ConcordatAdmin;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Enrols and revokes the keys of clients and administrators. */
+@Command(
+        name = "client",
+        description = "Add, revoke and list the keys of clients and administrators, in a running cluster.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat client add --name shop && concordat counter add hits --cluster clients/shop",
+            "  concordat client add --name ops --role admin --out /media/stick/ops",
+            "  concordat client revoke shop"
+        })
+public final class ClientCommands {
+    /** What a key may do. */
+    enum Role {
+        client,
+        admin
+    }
+
+    @Command(
+            name = "add",
+            description = "Draw a key and enrol it. Writes a directory with the client file (client.toml or"
+                    + " admin.toml), cluster.toml and epochs: all that a client needs.")
+    void add(
+            @Option(
+                            names = "--name",
+                            paramLabel = "N",
+                            description = "Letters, digits, . _ - @ (default: from the key).")
+                    @Nullable
+                    String chosen,
+            @Option(
+                            names = "--role",
+                            paramLabel = "client|admin",
+                            defaultValue = "client",
+                            description = "Default client.")
+                    Role role,
+            @Option(
+                            names = "--out",
+                            paramLabel = "DIR",
+                            description = "New or empty (default clients/NAME in the cluster's directory).")
+                    @Nullable
+                    Path out,
+            @Mixin ChangeOptions options)
+            throws IOException {
+        ClientFile identity = new ClientFile(Ed25519Key.generate(new SecureRandom()), role == Role.admin);
+        Bytes key = identity.key().publicKey();
+        String name = chosen != null ? chosen : role + "-" + key.toHex().substring(0, 8);
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}")) {
+            throw CommandFailed.usage(
+                    "'" + name + "' cannot be the name of a client", "up to 63 letters, digits, . _ - @");
+        }
+        Path directory = out != null ? out : unused(options.directory().resolve("clients"), name, key);
+        ClusterInit.requireNew(directory);
+        Path file = directory.resolve(identity.admin() ? ClientFile.ADMIN : ClientFile.NAME);
+        long epoch = options.apply(admin -> enrol(admin, name, identity, file));
+        Map<String, Object> result = Json.object("name", name, "role", role.name(), "key", key.toHex());
+        result.put("file", file.toAbsolutePath().normalize().toString());
+        result.put("directory", directory.toAbsolutePath().normalize().toString());
+        result.put("epoch", epoch);
+        options.output.result(result, "added the " + role + " " + name + ": " + file);
+    }
+
+    /** A revoked client of this name may have left its directory. */
+    private static Path unused(Path clients, String name, Bytes key) {
+        return Files.exists(clients.resolve(name))
+                ? clients.resolve(name + "-" + key.toHex().substring(0, 8))
+                : clients.resolve(name);
+    }
+
+    /** The secret is written first: a key without its file could only be revoked. */
+    private static long enrol(ConcordatAdmin admin, String name, ClientFile identity, Path file) {
+        if (admin.clients().stream().anyMatch(client -> client.name().equals(name))) {
+            throw CommandFailed.usage("there is a client '" + name + "' already", "another name, or `client revoke`");
+        }
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        Path facts = directory.resolve(ClusterFile.NAME);
+        try {
+            Files.createDirectories(directory);
+            SecretFile.create(file, identity.write());
+            Files.writeString(facts, admin.first().write());
+            try {
+                Configuration now =
+                        admin.addClient(new EnrolledClient(name, identity.key().publicKey(), identity.admin()));
+                EpochsFile.write(directory, admin.history());
+                return now.epoch();
+            } catch (ClientException e) {
+                if (e.code() == ErrorCode.TIMEOUT) {
+                    throw CommandFailed.of(e).with(Map.of("file", file.toString()));
+                }
+                Files.delete(file);
+                Files.delete(facts);
+                throw e;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Command(
+            name = "revoke",
+            description = "All nodes refuse the key from now on. Its sessions expire as usual; `concordat session end"
+                    + " KEY` frees its locks at once.")
+    void revoke(@Parameters(paramLabel = "NAME|KEY") String client, @Mixin ChangeOptions options) {
+        long epoch = options.apply(admin -> admin.revokeClient(client)).epoch();
+        options.output.line(Json.object("client", client, "revoked", true, "epoch", epoch), "revoked " + client);
+    }
+
+    @Command(name = "ls", description = "One line per key, with its file if that is in the cluster's directory.")
+    void ls(@Mixin ClientOptions target, @Mixin Output output) {
+        try (ClusterConnection connection = target.ofFirstGroup().connect()) {
+            Configuration now = ClientOptions.awaitRead(
+                    ClusterChanges.through(connection.client()).configuration(target.timeout()), target.timeout());
+            Map<Bytes, String> files = files(target.directory());
+            output.list(now.clients().stream()
+                    .sorted(Comparator.comparing(EnrolledClient::name))
+                    .map(client -> Json.object(
+                            "name", client.name(),
+                            "role", client.admin() ? "admin" : "client",
+                            "key", client.key().toHex(),
+                            "file", files.getOrDefault(client.key(), "")))
+                    .toList());
+        }
+    }
+
+    /** The keys of init have no names, so an operator knows them by their files. */
+    private static Map<Bytes, String> files(Path directory) {
+        Path top = directory.toAbsolutePath().normalize();
+        NodeProcesses nodes = new NodeProcesses(top);
+        List<Path> candidates = new ArrayList<>(List.of(top.resolve(ClientFile.NAME), top.resolve(ClientFile.ADMIN)));
+        nodes.nodes().forEach(node -> candidates.add(nodes.home(node).resolve(ClientFile.NAME)));
+        Map<Bytes, String> found = new HashMap<>();
+        candidates.forEach(file ->
+                key(file).ifPresent(key -> found.put(key, top.relativize(file).toString())));
+        return found;
+    }
+
+    private static Optional<Bytes> key(Path file) {
+        try {
+            return Optional.of(ClientFile.read(file).key().publicKey());
+        } catch (ConfigRefused unreadable) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.concordat.cli.change;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
+import io.concordat.cli.ResultCommand;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.NodeFile;
+import io.concordat.node.Invitations;
+import io.concordat.node.JoinToken;
+import io.concordat.node.Json;
+import io.concordat.node.NodeProcesses;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes this machine the learner that {@code member add} has added. */
+@Command(
+        name = "join",
+        description = {
+            "Join a cluster with the token of `member add`: draw a key, write the node's directory, and start the node"
+                    + " as a learner in the background. A later `concordat node DIR` takes over from that process.",
+            ""
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  concordat join \"$(concordat member add --host 127.0.0.1 --promote --cluster my)\" my/node-4",
+            "  concordat join - /var/lib/concordat/node --no-start --set jvm.heap=2GiB < token",
+            "",
+            "Exit status: 0 joined, 1 the node did not start, 2 the token is damaged or DIR is not empty, 3 no quorum,"
+                    + " 4 run it again with the same DIR, 8 the token is used, withdrawn or expired."
+        })
+public final class JoinCommand extends ResultCommand {
+    /** Holds the pid of the process that this command has started. */
+    private static final String STARTED = "pid-of-join";
+
+    @Parameters(index = "0", paramLabel = "TOKEN", description = "With -, it is read from stdin.")
+    private String token = "";
+
+    @Parameters(index = "1", paramLabel = "DIR", description = "A new or empty directory for this node.")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A key of node.toml; repeatable. Inside the cluster's directory, the node begins with the"
+                    + " settings of the first node there.")
+    private Map<String, String> settings = new TreeMap<>();
+
+    @Option(names = "--no-start", description = "Only write the directory.")
+    private boolean noStart;
+
+    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to try (default 30s).")
+    private Duration timeout = Duration.ofSeconds(30);
+
+    @Override
+    public Integer call() throws IOException {
+        JoinToken parsed = JoinToken.parse(
+                token.equals("-")
+                        ? new String(System.in.readNBytes(JoinToken.MAX_LENGTH + 1), StandardCharsets.US_ASCII)
+                        : token);
+        Map<String, String> own = inherited(parsed);
+        settings.forEach((key, value) ->
+                own.put(key.strip(), ConfigKeys.named(key.strip()).portable(value.strip())));
+        ClusterMember member = Invitations.join(parsed, directory, own, timeout);
+        boolean hosted = parsed.configuration().groups().stream()
+                .anyMatch(group -> group.services().isEmpty());
+        long pid = noStart || hosted ? 0 : start(member.node());
+        Map<String, Object> result = Json.object("node", member.node(), "role", MemberCommands.role(member));
+        result.put("address", MemberCommands.address(member));
+        result.put("directory", directory.toString());
+        result.put("pid", pid);
+        String next = pid != 0
+                ? "it runs with pid " + pid
+                : hosted ? "start it from the program that hosts its groups" : "start it with `concordat node`";
+        output.result(result, "node " + member.node() + " has joined in " + directory + "; " + next);
+        if (!output.json()) {
+            Output.say(
+                    parsed.promotes()
+                            ? "It votes when it has caught up; `concordat member ls` shows how far it is."
+                            : "`concordat member promote " + member.node() + "` makes it a voter.");
+        }
+        return 0;
+    }
+
+    /** The nodes of one directory run on one host. Their addresses to bind may have ports, and are left out. */
+    private Map<String, String> inherited(JoinToken parsed) {
+        TreeMap<String, String> own = new TreeMap<>();
+        Path parent = directory.toAbsolutePath().normalize().getParent();
+        if (parent != null && Files.isReadable(parent.resolve(ClusterFile.NAME))) {
+            NodeProcesses others = new NodeProcesses(parent);
+            others.nodes().stream()
+                    .filter(node -> others.cluster().id().equals(parsed.cluster()))
+                    .map(others::home)
+                    .filter(home -> Files.isReadable(home.resolve(NodeFile.NAME)))
+                    .findFirst()
+                    .ifPresent(home -> own.putAll(NodeFile.read(home).settings().values()));
+        }
+        own.keySet().removeAll(List.of("listen", "etcd.listen"));
+        return own;
+    }
+
+    private long start(int node) throws IOException {
+        NodeProcesses processes = new NodeProcesses(directory);
+        try {
+            boolean started = !processes.startAll(timeout).isEmpty();
+            long pid = processes.process(node).map(ProcessHandle::pid).orElse(0L);
+            if (started) {
+                Files.writeString(directory.resolve(STARTED), pid + "\n");
+            }
+            return pid;
+        } catch (TimeoutException e) {
+            // `cluster up` may have started it meanwhile.
+            return processes
+                    .process(node)
+                    .map(ProcessHandle::pid)
+                    .orElseThrow(() -> new CommandFailed(
+                            ErrorCode.NOT_READY,
+                            "node " + node + " has joined, but does not run: " + e.getMessage(),
+                            "a corrected cause, and then `concordat node " + directory + "`"));
+        }
+    }
+
+    /** Stops the process that this command has started in {@code home}, so that a supervisor can run the node. */
+    public static void stopStarted(Path home) throws IOException {
+        Path mark = home.resolve(STARTED);
+        if (!Files.exists(mark)) {
+            return;
+        }
+        NodeProcesses processes = new NodeProcesses(home);
+        String pid = Files.readString(mark).strip();
+        if (processes.nodes().stream()
+                .flatMap(node -> processes.process(node).stream())
+                .anyMatch(process -> pid.equals(Long.toString(process.pid())))) {
+            Output.say("Taking over from process " + pid + ", which `concordat join` has started.");
+            processes.stopAll();
+        }
+        if (Files.isWritable(home)) {
+            Files.deleteIfExists(mark);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.concordat.cli.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.cli.Ran;
+import io.concordat.client.ClientException;
+import io.concordat.error.ErrorCode;
+import io.concordat.node.JoinToken;
+import io.concordat.node.PortAllocator;
+import io.concordat.remote.ConcordatAdmin;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A group of one grows by tokens. */
+class JoinTest {
+    @TempDir
+    Path home;
+
+    private TestCluster cluster;
+    private String add;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new TestCluster(home.resolve("c"), 1);
+        add = "member add --host 127.0.0.1 --base-port " + PortAllocator.freeRun(10);
+        cluster.json("counter add x 3 --timeout 30s").exits(0);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private String token(String options) {
+        return (String) cluster.json(add + options).exits(0).object().get("token");
+    }
+
+    private static Ran join(String token, Path directory) {
+        return Ran.json("join", token, directory.toString(), "--no-start");
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMinutes(1));
+            LockSupport.parkNanos(100_000_000);
+        }
+    }
+
+    private List<String> roles() {
+        return cluster.json("member ls").exits(0).objects().stream()
+                .map(row -> row.get("node") + " " + row.get("role"))
+                .toList();
+    }
+
+    @Test
+    void aTokenWorksOnceAndItsNodePromotesItself() throws Exception {
+        String token = token(" --promote");
+        assertThat(join(token, cluster.home(2)).exits(0).object()).containsEntry("node", 2L);
+        assertThat(roles()).containsExactly("1 voter", "2 learner");
+
+        assertThat((String) join(token, home.resolve("again")).exits(8).error().get("message"))
+                .contains("used already");
+        assertThat(home.resolve("again")).doesNotExist();
+
+        cluster.start(2);
+        await(() -> roles().equals(List.of("1 voter", "2 voter")));
+        cluster.json("leader transfer 2 --timeout 30s").exits(0);
+        cluster.json("member remove 1").exits(0);
+        cluster.stop(1);
+        assertThat(cluster.json("counter add x --timeout 30s").exits(0).object())
+                .containsEntry("value", 4L);
+        assertThat(cluster.json("status").exits(0).object()).containsEntry("node", 2L);
+        assertThat(cluster.json("snapshot save --all").exits(0).object()).containsEntry("node", 2L);
+        assertThat(cluster.json("client ls").objects())
+                .anyMatch(row -> row.get("name").equals("joined node-2"));
+    }
+
+    @Test
+    void anExpiredTokenIsRefusedAndAnotherOneTakesItsPlace() {
+        String expired = token(" --ttl 1s");
+        await(() -> Instant.now().isAfter(JoinToken.parse(expired).expires()));
+        assertThat((String) join(expired, cluster.home(2)).exits(8).error().get("message"))
+                .contains("has expired");
+
+        String withdrawn = token("");
+        assertThat(roles()).containsExactly("1 voter", "2 learner");
+        cluster.json("member remove 2").exits(0);
+        assertThat((String) join(withdrawn, cluster.home(2)).exits(8).error().get("message"))
+                .contains("withdrawn");
+    }
+
+    @Test
+    void wrongInputDoesNotUseTheTokenUp() throws Exception {
+        String token = token("");
+        int middle = token.length() / 2;
+        String changed =
+                token.substring(0, middle) + (token.charAt(middle) == 'A' ? 'B' : 'A') + token.substring(middle + 1);
+        for (String wrong :
+                List.of("nonsense", changed, token.substring(0, token.length() - 2), token + "AAAA", token + "!")) {
+            Map<String, Object> error = join(wrong, cluster.home(2)).exits(2).error();
+            assertThat((String) error.get("message")).contains("join token").hasSizeLessThan(200);
+        }
+        String key = Files.readString(cluster.home(1).resolve("node.key"));
+        join(token, cluster.home(1)).exits(2);
+        assertThat(cluster.home(1).resolve("node.key")).hasContent(key);
+        Ran.json("join", token, cluster.home(2).toString(), "--set", "jvm.heap=64MiB")
+                .exits(2);
+        assertThat(cluster.home(2)).doesNotExist();
+
+        join(token, cluster.home(2)).exits(0);
+    }
+
+    @Test
+    void aJoinThatWasKilledAfterItsChangeIsRepeated() throws Exception {
+        String token = token("");
+        join(token, home.resolve("whole")).exits(0);
+        Path begun = Files.createDirectory(cluster.home(2));
+        Files.createFile(begun.resolve("joining"));
+        for (String file : List.of("node.key", "client.toml")) {
+            Files.move(home.resolve("whole").resolve(file), begun.resolve(file));
+        }
+
+        join(token, begun).exits(0);
+        cluster.start(2);
+        cluster.json("member promote 2").exits(0);
+    }
+
+    @Test
+    void theKeyOfANodeThatMayPromoteItselfChangesNothingElse() {
+        join(token(" --promote"), cluster.home(2)).exits(0);
+        try (ConcordatAdmin invited = ConcordatAdmin.connect(cluster.home(2).resolve("client.toml"))) {
+            assertThatThrownBy(() -> invited.addClient("mine", true))
+                    .isInstanceOfSatisfying(
+                            ClientException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.WRONG_IDENTITY))
+                    .hasMessageContaining("may only promote node 2");
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.concordat.change.internal;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The right of one client key to make one change for one learner: to give it its keys, or to make it a voter. The key
+ * is no administrator's. The right is stored as the name of the enrolled key, and the change ends it.
+ *
+ * @param expires the second from which the node can no longer join; 0 for a node that has joined
+ * @param promotes whether the learner may make itself a voter
+ */
+public record Invitation(int node, long expires, boolean promotes) {
+    /** Part of the reason for a token that is too old. */
+    public static final String EXPIRED = "has expired at ";
+
+    private static final Pattern TO_JOIN = Pattern.compile("join node-(\\d{1,9}) until ([1-9]\\d{0,11})( and vote)?");
+    private static final Pattern TO_VOTE = Pattern.compile("promote node-(\\d{1,9})");
+    private static final Pattern OF_NODE = Pattern.compile("joined node-(\\d{1,9})");
+
+    public static Optional<Invitation> of(EnrolledClient client) {
+        Matcher join = TO_JOIN.matcher(client.name());
+        Matcher vote = TO_VOTE.matcher(client.name());
+        if (join.matches()) {
+            return Optional.of(new Invitation(
+                    Integer.parseInt(join.group(1)), Long.parseLong(join.group(2)), join.group(3) != null));
+        }
+        return vote.matches()
+                ? Optional.of(new Invitation(Integer.parseInt(vote.group(1)), 0, true))
+                : Optional.empty();
+    }
+
+    /** That of {@code key}, if it has one. */
+    public static Optional<Invitation> of(Configuration configuration, Bytes key) {
+        return configuration.clients().stream()
+                .filter(client -> client.key().equals(key))
+                .findFirst()
+                .flatMap(Invitation::of);
+    }
+
+    public boolean hasJoined() {
+        return expires == 0;
+    }
+
+    public EnrolledClient enrolled(Bytes key) {
+        String name = hasJoined()
+                ? "promote node-" + node
+                : "join node-" + node + " until " + expires + (promotes ? " and vote" : "");
+        return new EnrolledClient(name, key, false);
+    }
+
+    /** {@code next} with the two keys that the new machine has drawn, and without the key of the token. */
+    public Configuration joined(Configuration next, Bytes nodeKey, Bytes clientKey) {
+        List<EnrolledClient> clients = new ArrayList<>(next.clients());
+        clients.removeIf(client -> of(client).equals(Optional.of(this)));
+        clients.add(promotes ? new Invitation(node, 0, true).enrolled(clientKey) : ofNode(node, clientKey));
+        return next.withMember(member(next).withKey(nodeKey)).withClients(clients);
+    }
+
+    public Configuration promoted(Configuration next) {
+        return tidied(next.withMember(member(next).asVoter(true)));
+    }
+
+    private ClusterMember member(Configuration configuration) {
+        return configuration
+                .roster()
+                .member(node)
+                .orElseThrow(() -> new IllegalArgumentException("node " + node + " is no member any more"));
+    }
+
+    private static EnrolledClient ofNode(int node, Bytes key) {
+        return new EnrolledClient("joined node-" + node, key, false);
+    }
+
+    /** Ends the rights for nodes that are no learners, and revokes the client keys of joined nodes that have left. */
+    public static Configuration tidied(Configuration next) {
+        List<EnrolledClient> clients = new ArrayList<>();
+        for (EnrolledClient client : next.clients()) {
+            Invitation invitation = of(client).orElse(null);
+            if (invitation == null) {
+                if (!isOfRemovedNode(client, next)) {
+                    clients.add(client);
+                }
+            } else if (next.roster().member(invitation.node).isPresent()) {
+                if (next.roster().voter(invitation.node).isEmpty()) {
+                    clients.add(client);
+                } else if (invitation.hasJoined()) {
+                    clients.add(ofNode(invitation.node, client.key()));
+                }
+            }
+        }
+        return next.withClients(clients);
+    }
+
+    private static boolean isOfRemovedNode(EnrolledClient client, Configuration next) {
+        Matcher name = OF_NODE.matcher(client.name());
+        if (client.admin() || !name.matches()) {
+            return false;
+        }
+        int node = Integer.parseInt(name.group(1));
+        return node <= next.lastNode() && next.roster().member(node).isEmpty();
+    }
+
+    /** Why the holder may not ask for {@code next} at {@code second} of the wall clock; null if it may. */
+    public @Nullable String violation(Configuration present, Configuration next, long second) {
+        if (!hasJoined() && second >= expires) {
+            return "the token for node " + node + " " + EXPIRED + Instant.ofEpochSecond(expires);
+        }
+        String other = "this key may only " + (hasJoined() ? "promote node " : "give keys to node ") + node;
+        ClusterMember changed = next.roster().member(node).orElse(null);
+        if (changed == null || present.roster().voter(node).isPresent()) {
+            return other;
+        }
+        try {
+            boolean allowed = hasJoined()
+                    ? next.equals(promoted(present.next()))
+                    : next.clients().stream()
+                            .filter(client -> !present.clients().contains(client))
+                            .findFirst()
+                            .map(added -> tidied(joined(present.next(), changed.key(), added.key())))
+                            .equals(Optional.of(next));
+            return allowed ? null : other;
+        } catch (IllegalArgumentException e) {
+            return other + ": " + e.getMessage();
+        }
+    }
+}
