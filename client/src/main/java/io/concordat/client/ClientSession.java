@@ -61,6 +61,7 @@ public final class ClientSession {
     private long bytesInFlight;
     private boolean goBack;
     private int failures;
+    private @Nullable Long missingSince;
     private final SessionBackoff backoff;
     /** The last request to retry later, unless something has succeeded since. */
     private Answer.@Nullable Failure lastRefusal;
@@ -359,6 +360,7 @@ public final class ClientSession {
             overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
             inFlight.replaceAll(sent ->
                     sent.connection() == from && sent.covers(results.first()) ? sent.restSoon(client.now()) : sent);
+            missingSince = null;
             succeeded(from, newest);
             delivery.deliver(decided);
             return;
@@ -376,8 +378,25 @@ public final class ClientSession {
                     window.nothingHappened(sent.first(), certainCount(sent));
                 }
                 failed(from, results.failure(), code);
+                if (code == ErrorCode.GAP && sent.first() <= window.acknowledged() + 1) {
+                    answeredCommandsAreMissing();
+                }
                 return;
             }
+        }
+    }
+
+    /**
+     * The group lacks commands that it has answered, so its directories were replaced by older copies. They cannot be
+     * sent again. A late answer to an earlier bundle looks the same, but does not repeat for long.
+     */
+    private void answeredCommandsAreMissing() {
+        if (missingSince == null) {
+            missingSince = client.now();
+        } else if (client.now() - missingSince > client.setup.timeouts().attempt()) {
+            end(new Outcome.Refused(
+                    ErrorCode.SESSION_UNKNOWN.name(),
+                    "the cluster has lost commands of this session that it had answered; it runs on an older copy"));
         }
     }
 
@@ -401,6 +420,14 @@ public final class ClientSession {
         } else if (control.failed(from, reply.kind())) {
             if (reply.failure().error() == ErrorCode.SESSION_STALE) {
                 client.openAnother(this, reply.number());
+                return;
+            }
+            if (reply.kind() == Bundle.Kind.OPEN.ordinal()
+                    && reply.failure().error() == ErrorCode.MALFORMED
+                    && !control.resumes
+                    && control.nonce.u64(0) > 0) {
+                // The nonce names an index that the log has not reached: the cluster runs on an older copy.
+                client.openAnotherFromTheStart(this);
                 return;
             }
             failed(from, reply.failure(), reply.failure().error());

@@ -519,6 +519,11 @@ public final class ClusterClient implements AutoCloseable {
         start(session, null);
     }
 
+    void openAnotherFromTheStart(ClientSession session) {
+        provedIndex = 0;
+        openAnother(session, 0);
+    }
+
     void remove(ClientSession session) {
         flow.remove(session);
         sessions.remove(session.id);
