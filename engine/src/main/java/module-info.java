@@ -20,7 +20,10 @@ module io.concordat.engine {
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
+    exports io.concordat.engine.internal.restore to
+            io.concordat.node;
     exports io.concordat.engine.internal.snapshot to
+            io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
 }

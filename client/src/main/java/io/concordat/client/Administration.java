@@ -3,6 +3,7 @@ package io.concordat.client;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.NodeOperations;
 import io.concordat.client.Messages.Answer;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
@@ -106,6 +107,16 @@ public final class Administration {
                 throw new ClientException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
             }
         }));
+    }
+
+    /** For the other modules of Concordat: one of {@link NodeOperations}. The answer is not verified. */
+    public CompletableFuture<Bytes> operation(int node, int operation, Bytes question, Duration timeout) {
+        IdempotentRequests.FrameFactory frame = id -> Messages.operation(client.setup.group(), id, operation, question);
+        return Futures.map(client.ask(node, client.deadline(timeout), frame), answer -> {
+            Answer.AdminAnswer done = (Answer.AdminAnswer) answer;
+            done.failure().orThrow();
+            return done.payload();
+        });
     }
 
     private CompletableFuture<Answer.AdminAnswer> ask(int asked, int operation, int node, Duration timeout) {

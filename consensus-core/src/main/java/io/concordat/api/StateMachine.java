@@ -117,6 +117,15 @@ public interface StateMachine {
     default void sessionEnded(Bytes session, Expiry at) {}
 
     /**
+     * The state comes from a backup or from a recovered member, so later commands of the old cluster may be lost. Raise
+     * each counter whose values must never repeat, such as fences or ids, to at least {@code floor}. Called once on all
+     * replicas, after all sessions have ended and before the first command. An exception stops the replica.
+     *
+     * @param floor the wall clock of the restore, in microseconds since 1970; equal on all replicas
+     */
+    default void restored(long floor) {}
+
+    /**
      * The state is final up to the batch {@code index}: nothing of it is rolled back. Called after each batch, and when
      * a replica has opened this machine on a stored or installed state, so indexes can be skipped or repeated. Here a
      * machine can hand an immutable view, such as {@link KeyedState#freeze}, to other threads of its process. It must

@@ -95,7 +95,7 @@ public record ClusterInit(
         return cluster;
     }
 
-    private List<HostAddress> addresses() {
+    List<HostAddress> addresses() {
         int ports = Settings.of(settingsOf(ConfigKey.Scope.NODE)).flag("http.enabled", false) ? 3 : 2;
         List<HostAddress> all = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
@@ -241,7 +241,7 @@ public record ClusterInit(
                         && Volume.list(data).isEmpty());
     }
 
-    private void check() throws IOException {
+    void check() throws IOException {
         requireNew(directory);
         if (!Protocols.names().contains(protocol)) {
             throw ConfigRefused.usage("there is no protocol '" + protocol + "'", "one of " + Protocols.names());
@@ -265,7 +265,7 @@ public record ClusterInit(
         Protocols.checkSettings(protocol, Settings.of(settingsOf(ConfigKey.Scope.CLUSTER)));
     }
 
-    private TreeMap<String, String> settingsOf(ConfigKey.Scope scope) {
+    TreeMap<String, String> settingsOf(ConfigKey.Scope scope) {
         TreeMap<String, String> found = new TreeMap<>();
         settings.forEach((key, value) -> {
             ConfigKey known = ConfigKeys.named(key.strip());
@@ -287,7 +287,7 @@ public record ClusterInit(
     }
 
     /** Without this a power cut soon after init may take files from a cluster that has begun to run. */
-    private static void sync(Path path) throws IOException {
+    static void sync(Path path) throws IOException {
         for (Path one : Volume.walk(path.toRealPath())) {
             DurableFiles.sync(one);
         }

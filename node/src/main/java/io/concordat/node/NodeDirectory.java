@@ -44,6 +44,7 @@ import java.util.function.Supplier;
 record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
     /** Throws {@link ConfigRefused}, also if the node is a member in no known epoch. */
     static NodeDirectory read(Path home, NodeFile own) {
+        HomeSwap.requireFinished(home);
         ClusterFile file = ClusterFile.read(home.resolve(ClusterFile.NAME));
         EpochFiles epochs = EpochFiles.read(home, file);
         if (NodeEpochs.lastOf(own.node(), epochs.known()) == null) {

@@ -1,5 +1,7 @@
 package io.concordat.remote;
 
+import static io.concordat.remote.Blocking.await;
+
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
@@ -12,7 +14,6 @@ import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
-import io.concordat.client.internal.Futures;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -22,6 +23,7 @@ import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
 import io.concordat.remote.internal.forming.PeerLookup;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -30,8 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -321,6 +321,20 @@ public final class ConcordatAdmin implements AutoCloseable {
         return await(changes.change(edit, timeout));
     }
 
+    /**
+     * Writes a snapshot of every group to {@code file}, with all commands that were answered before the call. The
+     * cluster keeps serving. Under PBFT, f+1 voters must have written the same snapshot. An earlier backup in {@code
+     * file} is replaced atomically; any other file is refused. The timeout applies to each step, not to the transfer.
+     */
+    public Backup backup(Path file) throws IOException {
+        try {
+            return new BackupRun(connected.resources, this::configuration, timeout).write(file);
+        } catch (ConfigRefused e) {
+            throw new ClientException(
+                    e.code(), String.valueOf(e.asIllegalArgument().getMessage()));
+        }
+    }
+
     private static <T> T checked(Supplier<T> input) {
         try {
             return input.get();
@@ -329,21 +343,6 @@ public final class ConcordatAdmin implements AutoCloseable {
                     e.code(), String.valueOf(e.asIllegalArgument().getMessage()));
         } catch (IllegalArgumentException e) {
             throw new ClientException(ErrorCode.USAGE, String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Each of these futures ends by its deadline. */
-    private static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.get();
-        } catch (InterruptedException e) {
-            future.cancel(false);
-            Thread.currentThread().interrupt();
-            throw new ClientException(ErrorCode.TIMEOUT, "the thread was interrupted; a change may still take effect");
-        } catch (ExecutionException e) {
-            throw Futures.cause(e) instanceof RuntimeException unchecked
-                    ? unchecked
-                    : new IllegalStateException(Futures.cause(e));
         }
     }
 

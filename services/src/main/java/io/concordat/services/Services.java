@@ -5,6 +5,7 @@ import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -193,6 +194,11 @@ public final class Services implements StateMachine {
     public void sessionEnded(Bytes session, Expiry at) {
         mounted.forEach(
                 (prefix, machine) -> machine.sessionEnded(session, new MountedCommand(at, prefix, Bytes.EMPTY)));
+    }
+
+    @Override
+    public void restored(long floor) {
+        mounted.values().forEach(machine -> machine.restored(floor));
     }
 
     /** A service that throws does not keep the others from the call. */

@@ -5,6 +5,7 @@ import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -206,6 +207,14 @@ final class ObservedMachine implements StateMachine {
         machine.sessionEnded(session, new InnerExpiry(at));
         if (services != null) {
             services.sessionEnded(session, new InnerExpiry(at));
+        }
+    }
+
+    @Override
+    public void restored(long floor) {
+        machine.restored(floor);
+        if (services != null) {
+            services.restored(floor);
         }
     }
 

@@ -93,7 +93,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static Identity identity(Path path, Bytes cluster, int node) throws IOException {
+    static Identity identity(Path path, Bytes cluster, int node) throws IOException {
         Path file = path.resolve("IDENTITY");
         if (!Files.exists(file)) {
             if (!isEmpty(path) && !Files.exists(path.resolve("log/CURRENT"))) {

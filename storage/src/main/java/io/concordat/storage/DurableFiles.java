@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -32,7 +33,12 @@ public final class DurableFiles {
 
     /** Replaces {@code file} by {@code lines} and their checksum, atomically; synced when it returns. */
     public static void write(Path file, String lines) throws IOException {
-        byte[] content = (lines + CHECKSUM + checksum(Bytes.utf8(lines)) + "\n").getBytes(StandardCharsets.UTF_8);
+        replace(file, lines + CHECKSUM + checksum(Bytes.utf8(lines)) + "\n");
+    }
+
+    /** As {@link #write}, without a checksum. */
+    public static void replace(Path file, String text) throws IOException {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
         Path partial = file.resolveSibling(file.getFileName() + ".part");
         try (FileChannel channel = FileChannel.open(
                 partial, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -41,6 +47,21 @@ public final class DurableFiles {
         }
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(parentOf(file));
+    }
+
+    /** Moves a file, also to another volume. After a crash it is whole in at least one of the two places. */
+    public static void move(Path from, Path to) throws IOException {
+        try {
+            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        } catch (AtomicMoveNotSupportedException e) {
+            Path partial = to.resolveSibling(to.getFileName() + ".part");
+            Files.copy(from, partial, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+            sync(partial);
+            Files.move(partial, to, StandardCopyOption.ATOMIC_MOVE);
+        }
+        sync(parentOf(to));
+        Files.deleteIfExists(from);
+        sync(parentOf(from));
     }
 
     /** The lines without their checksum, or null when the file is not what was written. */

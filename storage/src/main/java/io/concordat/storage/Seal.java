@@ -53,14 +53,19 @@ final class Seal {
         if (!exists(directory)) {
             return;
         }
-        Mismatch mismatch = verify(directory);
+        mustMatch(directory);
+        Files.delete(directory.resolve(NAME));
+        DurableFiles.sync(directory);
+    }
+
+    /** Throws if there is a seal and the directory differs from it. */
+    static void mustMatch(Path directory) throws IOException {
+        Mismatch mismatch = exists(directory) ? verify(directory) : null;
         if (mismatch != null) {
             throw new StorageException(
                     ErrorCode.STORAGE_FAILED,
                     directory.resolve(mismatch.file()) + " at offset " + mismatch.offset() + ": " + mismatch.what());
         }
-        Files.delete(directory.resolve(NAME));
-        DurableFiles.sync(directory);
     }
 
     /** The first difference, or null when all is as it was sealed. */

@@ -19,5 +19,14 @@ public final class NodeOperations {
      */
     public static final int NEW_KEY = 6;
 
+    /** The group, u32, and the id of a session in it. The answer is {@link StoredSnapshots}. */
+    public static final int SNAPSHOTS = 7;
+
+    /**
+     * The group, u32, a snapshot's id, and the number of a chunk, u32, or -1 for the manifest. The answer is its
+     * content. The node keeps the snapshot while pieces of it are read.
+     */
+    public static final int SNAPSHOT_PIECE = 8;
+
     private NodeOperations() {}
 }

@@ -5,6 +5,7 @@ import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
@@ -69,6 +70,11 @@ public final class DiagnosedMachine implements StateMachine {
         advance(at);
         Call call = new Call("sessionEnded() at cluster time", clusterNanos, session, 0);
         run("sessionEnded", call, () -> machine.sessionEnded(session, at));
+    }
+
+    @Override
+    public void restored(long floor) {
+        run("restored", new Call("restored() with the floor", floor, Bytes.EMPTY, 0), () -> machine.restored(floor));
     }
 
     private void advance(Expiry to) {

@@ -98,7 +98,10 @@ public final class GroupMachine {
         this.end = marked != null && marked.ends(context) ? marked : null;
         int before = state.fingerprint();
         state.writable(true);
-        MachineSource source = marked == null || end != null ? machines : machines.after(marked.version());
+        Restoration restored = Restoration.read(state);
+        MachineSource source = restored != null
+                ? new MachineSource(machines.machines(), machines.calls(), restored.newRules())
+                : marked == null || end != null ? machines : machines.after(marked.version());
         this.user = new UserMachine(source, state, execution, quota, changes);
         this.changedByOpen = state.fingerprint() != before;
         this.bundles = new BundleExecution(context, sessions, user);
@@ -266,6 +269,7 @@ public final class GroupMachine {
             membership = next;
             state.put(GroupFacts.CONFIGURATION_KEY, next.encode());
             EpochEnd.remove(state);
+            finishRestoration();
         }
         // Results that have left are final, so their commands run as they did the first time.
         int answered = results.handedOver;
@@ -291,6 +295,17 @@ public final class GroupMachine {
             bundles.end(full);
         }
         return askDeadline(false) || !mayRepeat || user.hasOwnStructure();
+    }
+
+    private void finishRestoration() {
+        Restoration restored = Restoration.read(state);
+        if (restored != null) {
+            Restoration.remove(state);
+            for (Session open = sessions.due(Long.MAX_VALUE); open != null; open = sessions.due(Long.MAX_VALUE)) {
+                bundles.end(open);
+            }
+            user.restored(restored.floor());
+        }
     }
 
     private BundleResult change(Bundle bundle, long now) {
@@ -452,6 +467,10 @@ public final class GroupMachine {
     public FrozenGroup freeze() {
         Invariant.check(!broken, "a state whose last batch failed was frozen");
         return new FrozenGroup(facts.index(), facts.effectiveNanos(), state.freeze(), user.freeze());
+    }
+
+    public boolean isOpen(Bytes session) {
+        return sessions.find(session) != null;
     }
 
     /** Whether the session has ended recently. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Two cases stop the replica instead: errors that may occur on one replica only (out of memory, a missing class),
  * and a machine with a structure of its own, which cannot be rolled back.
  */
-final class UserMachine {
+public final class UserMachine {
     private static final int MAX_FIGURES = 1_000;
     private static final int MAX_FIGURE_NAMES_BYTES = 32 << 10;
 
@@ -250,6 +250,21 @@ final class UserMachine {
                 "sessionEnded",
                 () -> "the end of session " + session.id().toHex(),
                 () -> machine.sessionEnded(session.id(), moment));
+    }
+
+    /** A failure stops the replica: without this call, values that must never repeat would. */
+    void restored(long floor) {
+        long before = state.bytes();
+        try {
+            calls.writing("restored", () -> {
+                machine.restored(floor);
+                return true;
+            });
+        } catch (MachineFailure e) {
+            throw new ApplyFailedException("the restore", moment.index(), e);
+        }
+        changes.addUnlisted();
+        quota.charge(Bytes.EMPTY, state.bytes() - before);
     }
 
     /** The group's own calls may always add to the state. Returns false when the call has failed and was undone. */

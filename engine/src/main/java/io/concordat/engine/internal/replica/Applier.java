@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -326,6 +327,11 @@ final class Applier {
             long index = runs.indexOf(session, number);
             then.accept(reply == null || index == 0 ? null : new Executed(index, reply));
         });
+    }
+
+    /** Hands {@code then} the last executed index if the session is open, else 0. */
+    void indexWith(Bytes session, LongConsumer then) {
+        onLoop(() -> then.accept(machine().isOpen(session) ? machine().appliedIndex() : 0));
     }
 
     private void giveUp(long index, Consumer<@Nullable FrozenGroup> then) {

@@ -31,7 +31,7 @@ public final class NodeAdministration {
     private final ChangeReadiness readiness;
     private final Budget open = new Budget(OPEN_REQUESTS);
 
-    private interface Operation {
+    interface Operation {
         CompletableFuture<Bytes> run() throws IOException, StartRefused;
     }
 
@@ -72,6 +72,9 @@ public final class NodeAdministration {
                     });
                     forAdministratorsAndInvited(answer, proposal.next(), sign);
                 }
+                case NodeOperations.SNAPSHOTS, NodeOperations.SNAPSHOT_PIECE ->
+                    forAdministrators(
+                            answer, new BackupService(groups).operation(request.getOperation(), frame.joinedPayload()));
                 default -> {
                     return false;
                 }

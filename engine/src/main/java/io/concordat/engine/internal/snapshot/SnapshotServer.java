@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.snapshot;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
 import java.io.IOException;
@@ -91,17 +92,22 @@ public final class SnapshotServer {
     }
 
     private SnapshotMessage answer(int by, SnapshotMessage.Ask ask) {
-        Manifest manifest = store.manifest(ask.index(), ask.manifest());
-        Bytes content = null;
-        if (manifest != null && ask.number() < manifest.chunks().size()) {
-            synchronized (pins) {
-                pins.put(by, new Pin(manifest.id(), clock.monotonicNanos()));
-            }
-            content = content(manifest, ask.number());
-        }
+        Bytes content = piece(by, ask.index(), ask.manifest(), ask.number());
         return content == null
                 ? new SnapshotMessage.Absent(ask.index(), ask.manifest(), ask.number())
                 : new SnapshotMessage.Piece(ask.index(), ask.manifest(), ask.number(), content);
+    }
+
+    /** A chunk, or with a negative number the manifest; null if it is not here. Pins the snapshot. Blocks. */
+    public @Nullable Bytes piece(int by, long index, Hash manifestHash, int number) {
+        Manifest manifest = store.manifest(index, manifestHash);
+        if (manifest == null || number >= manifest.chunks().size()) {
+            return null;
+        }
+        synchronized (pins) {
+            pins.put(by, new Pin(manifest.id(), clock.monotonicNanos()));
+        }
+        return content(manifest, number);
     }
 
     private @Nullable Bytes content(Manifest manifest, int number) {

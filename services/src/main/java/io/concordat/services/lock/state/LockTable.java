@@ -97,6 +97,12 @@ final class LockTable {
         return counter;
     }
 
+    /** Later fences are greater than {@code least}. */
+    void countFrom(long least) {
+        counter = Math.max(counter, least);
+        records.put(COUNTER, new ByteWriter(16).u64(counter).toBytes());
+    }
+
     Lock lockOf(Bytes name, int of) {
         Lock lock = locks.get(name);
         if (lock == null) {

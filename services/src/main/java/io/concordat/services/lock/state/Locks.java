@@ -112,6 +112,11 @@ public final class Locks implements StateMachine {
     }
 
     @Override
+    public void restored(long floor) {
+        table().countFrom(floor);
+    }
+
+    @Override
     public SortedMap<String, Long> metrics() {
         TreeMap<String, Long> metrics = new TreeMap<>();
         metrics.put("locks", (long) table().locks().size());

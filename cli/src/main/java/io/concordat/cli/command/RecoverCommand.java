@@ -1,0 +1,129 @@
+package io.concordat.cli.command;
+
+import io.concordat.api.StateMachine;
+import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
+import io.concordat.cli.ResultCommand;
+import io.concordat.files.NodeFile;
+import io.concordat.node.ClusterRecovery;
+import io.concordat.node.RestoredCluster;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.lang.reflect.Constructor;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Continues a cluster from one member. */
+@Command(
+        name = "recover",
+        description = "Continue a cluster that has lost its quorum for good, from one stopped member. It becomes the"
+                + " only member of a new cluster under raft. Acknowledged commands that its log lacks are lost. Its old"
+                + " files are kept. If the command is interrupted, run it again.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat recover my/node-1 && concordat cluster up my",
+            "  concordat recover my/node-1 --yes --classpath bank.jar --machine ledger=bank.Ledger",
+            "",
+            "Exit status: 0 recovered, 1 the node runs or is damaged, 2 not confirmed, 8 a state machine is missing."
+        })
+public final class RecoverCommand extends ResultCommand {
+    private static final String WARNING =
+            """
+            WARNING: %s becomes the only member of a new cluster, under raft.
+            Acknowledged commands that its log lacks are lost. All sessions end, and clients need the new cluster.toml.
+            The other members must be stopped for good. If they form a quorum again, there are two clusters.""";
+
+    @Parameters(paramLabel = "DIR/node-I", description = "The surviving member with the longest log.")
+    private Path home = Path.of("");
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Option(
+            names = "--classpath",
+            paramLabel = "JARS",
+            description = "Services and state machines of your own; read by the launcher.")
+    @SuppressWarnings("UnusedVariable")
+    private @Nullable String classPath;
+
+    @Option(
+            names = "--machine",
+            paramLabel = "GROUP=CLASS",
+            description = "The state machine of a program's group, with a constructor without parameters; repeatable.")
+    private List<String> machines = new ArrayList<>();
+
+    @Mixin
+    private SecretOption secret = new SecretOption();
+
+    @Override
+    public Integer call() throws IOException {
+        int node = NodeFile.read(home).node();
+        ClusterRecovery recovery = ClusterRecovery.of(home);
+        for (String machine : machines) {
+            int at = machine.indexOf('=');
+            if (at < 1) {
+                throw CommandFailed.usage("--machine " + machine + " names no group", "GROUP=CLASS");
+            }
+            recovery.host(machine.substring(0, at), supplier(machine.substring(at + 1)));
+        }
+        secret.file().ifPresent(recovery::secret);
+        if (!yes) {
+            confirm();
+        }
+        RestoredCluster made = recovery.run();
+        Output.say("WARNING: acknowledged commands that node " + node + " did not have are lost. The cluster has one"
+                + " member under raft and tolerates no fault: add members with `concordat member add`.");
+        Map<String, Object> facts = RestoreCommand.facts(made, home);
+        facts.put("node", node);
+        output.result(
+                facts,
+                "recovered " + home + ": " + BackupCommand.upTo(made.indexes())
+                        + ". Give clients the new cluster.toml. Start it when the old leases have ended");
+        return 0;
+    }
+
+    /** A script that has not piped an answer must not hang. */
+    private void confirm() throws IOException {
+        if (Output.terminal() || System.in.available() > 0) {
+            Output.say(WARNING.formatted(home) + "\nType yes to continue:");
+            String answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            if (answer != null && answer.strip().matches("(?i)y|yes")) {
+                return;
+            }
+        }
+        throw CommandFailed.usage(
+                "recover was not confirmed, and nothing was changed. Acknowledged commands that " + home
+                        + " lacks would be lost",
+                "the answer yes, or --yes");
+    }
+
+    private static Supplier<StateMachine> supplier(String name) {
+        Constructor<? extends StateMachine> constructor;
+        try {
+            constructor = Class.forName(name).asSubclass(StateMachine.class).getDeclaredConstructor();
+            constructor.setAccessible(true);
+        } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
+            throw CommandFailed.usage(
+                    "the state machine " + name + " cannot be loaded: " + e,
+                    "a class in --classpath that implements StateMachine and has a constructor without parameters");
+        }
+        return () -> {
+            try {
+                return constructor.newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("the constructor of " + name + " has failed", e);
+            }
+        };
+    }
+}

@@ -1,0 +1,103 @@
+package io.concordat.cli.command;
+
+import io.concordat.cli.Output;
+import io.concordat.cli.ResultCommand;
+import io.concordat.node.ClusterRestore;
+import io.concordat.node.Json;
+import io.concordat.node.RestoredCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes a cluster's directory from a backup. */
+@Command(
+        name = "restore",
+        description = "Make a new cluster's directory from a backup. It has a new id and new member keys. All sessions"
+                + " end, and new fences are greater than all old ones. Clients keep their keys and need the new"
+                + " cluster.toml. Stop the old cluster and wait for its leases to end before you start this one.",
+        footer = {
+            "",
+            "Examples:",
+            "  concordat restore my.backup again && concordat cluster up again",
+            "  concordat restore my.backup again --host n1.example,n2.example,n3.example --set jvm.heap=2GiB",
+            "",
+            "Exit status: 0 written, 2 DIR is not empty or an option is wrong, 7 the backup is damaged. After 2 and 7"
+                    + " nothing was written."
+        })
+public final class RestoreCommand extends ResultCommand {
+    @Parameters(index = "0", paramLabel = "FILE", description = "What `concordat backup` has written.")
+    private Path file = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "DIR", description = "A new or empty directory.")
+    private Path directory = Path.of("");
+
+    @Option(names = "--protocol", paramLabel = "raft|pbft", description = "Default: that of the backup.")
+    private @Nullable String protocol;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "Default: as many as the backup has voters.")
+    private @Nullable Integer nodes;
+
+    @Option(
+            names = "--host",
+            split = ",",
+            paramLabel = "H[,H…]",
+            description = "One host for all nodes, or one per node (default: those of the backup).")
+    private List<String> hosts = List.of();
+
+    @Option(names = "--base-port", paramLabel = "P", description = "Default: that of the backup; with --host 7400.")
+    private @Nullable Integer basePort;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A key of `concordat config docs`; repeatable. A backup has no keys of node.toml.")
+    private Map<String, String> settings = new TreeMap<>();
+
+    @Mixin
+    private SecretOption secret = new SecretOption();
+
+    @Override
+    public Integer call() throws IOException {
+        ClusterRestore restore = ClusterRestore.from(file).hosts(hosts);
+        if (protocol != null) {
+            restore.set("protocol", protocol);
+        }
+        if (nodes != null) {
+            restore.nodes(nodes);
+        }
+        if (basePort != null) {
+            restore.basePort(basePort);
+        }
+        settings.forEach(restore::set);
+        secret.file().ifPresent(restore::secret);
+        RestoredCluster made = restore.into(directory);
+        String advice = GroupSize.advice(made.protocol(), made.nodes().size());
+        if (!advice.isEmpty()) {
+            Output.say("note: " + advice + ".");
+        }
+        output.result(
+                facts(made, directory),
+                "made " + directory + ": " + made.nodes().size() + " nodes, " + made.protocol() + "; "
+                        + BackupCommand.upTo(made.indexes())
+                        + ". Give clients the new cluster.toml. Start it when the old cluster has stopped and its"
+                        + " leases have ended");
+        return 0;
+    }
+
+    static Map<String, Object> facts(RestoredCluster made, Path directory) {
+        return Json.object(
+                "cluster", made.id(),
+                "directory", directory.toString(),
+                "protocol", made.protocol(),
+                "nodes", made.nodes().size(),
+                "floor", made.floor(),
+                "groups", made.indexes());
+    }
+}

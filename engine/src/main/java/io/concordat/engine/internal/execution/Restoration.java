@@ -1,0 +1,39 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.KeyedState;
+import io.concordat.api.View;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.config.Membership;
+import io.concordat.engine.internal.state.MerkleState;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record in a group's state that it was taken from another cluster. The first entry of the new cluster removes it,
+ * ends all sessions and calls {@link io.concordat.api.StateMachine#restored}. So a restore needs no state machine.
+ *
+ * @param newRules whether the new cluster runs another version of the machine than the one that has written the state
+ */
+public record Restoration(long floor, boolean newRules) {
+    private static final Bytes KEY = Bytes.wrap(new byte[] {0, 'b'});
+
+    /** {@code saved} as the state at which the voters {@code first} have handed over to {@code next}. */
+    public FrozenGroup base(FrozenGroup saved, Membership first, Configuration next) {
+        MerkleState state = new MerkleState(saved.view());
+        state.put(GroupMachine.GroupFacts.CONFIGURATION_KEY, first.encode());
+        new EpochEnd(next, new TreeMap<>(), "").write(state);
+        state.put(KEY, new ByteWriter(9).u64(floor).flag(newRules).toBytes());
+        return new FrozenGroup(saved.index(), saved.effectiveNanos(), state.freeze(), saved.own());
+    }
+
+    static @Nullable Restoration read(View state) {
+        Bytes encoded = state.get(KEY);
+        return encoded == null ? null : new Restoration(encoded.u64(0), encoded.get(Long.BYTES) != 0);
+    }
+
+    static void remove(KeyedState state) {
+        state.remove(KEY);
+    }
+}

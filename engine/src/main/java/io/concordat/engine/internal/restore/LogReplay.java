@@ -1,0 +1,192 @@
+package io.concordat.engine.internal.restore;
+
+import io.concordat.api.StateMachine;
+import io.concordat.batch.GroupContext;
+import io.concordat.batch.LogEntry;
+import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.ChangeJudge;
+import io.concordat.engine.internal.execution.EpochEnd;
+import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.LogStart;
+import io.concordat.protocol.LogWrite.LogTail;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the whole log of a stopped node, each entry under the rules of its epoch. Entries that were never committed
+ * are executed too, because this node cannot tell them from acknowledged ones. Entries after a change that has ended
+ * their epoch are void. Changes nothing on the disk.
+ */
+public final class LogReplay {
+    private final Disk disk;
+    private final StoredLog log;
+    private final EpochHistory history;
+    private final Code code;
+    private long epoch;
+    private GroupMachine machine;
+
+    /** What the node runs. */
+    public interface Code {
+        /** Epoch 0, as its files describe it. */
+        Configuration first() throws StorageException;
+
+        Limits limits(Settings agreed);
+
+        Supplier<StateMachine> machines(GroupDefinition group, Settings agreed);
+    }
+
+    /**
+     * @param executedAs the versions that have written the state
+     * @param newest the configuration of the log's epoch, or the one that the log has decided on
+     */
+    public record Result(FrozenGroup state, GroupDefinition executedAs, Configuration newest) {}
+
+    private LogReplay(Disk disk, StoredLog log, Code code) throws IOException {
+        this.disk = disk;
+        this.log = log;
+        this.history = log.history();
+        this.code = code;
+        LoadedSnapshot loaded = snapshot();
+        long index = loaded == null ? 0 : loaded.manifest().index();
+        this.epoch = history.epochAt(index + 1);
+        Settings agreed = configuration().settings();
+        MachineSource machines = machines(epoch == 0 && requireSameRules(index));
+        this.machine = loaded == null
+                ? GroupMachine.empty(history.context(epoch), code.limits(agreed), agreed, machines)
+                : loaded.restore(history.context(epoch), code.limits(agreed), agreed, machines);
+        judgeChanges();
+    }
+
+    public static Result run(Disk disk, StoredLog log, Code code) throws IOException {
+        LogReplay replay = new LogReplay(disk, log, code);
+        log.each(replay::execute);
+        EpochEnd end = replay.machine.end();
+        return new Result(
+                replay.machine.freeze(), replay.definition(), end == null ? replay.configuration() : end.next());
+    }
+
+    /** The state of a group after its first entry, for a group of which the node has nothing. */
+    public static Result empty(Bytes cluster, Configuration configuration, GroupDefinition group, Code code) {
+        GroupContext context = new GroupContext(cluster, group.id(), configuration.epoch());
+        Settings agreed = configuration.settings();
+        GroupMachine machine = GroupMachine.empty(context, code.limits(agreed), agreed, code.machines(group, agreed));
+        machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
+        return new Result(machine.freeze(), group, configuration);
+    }
+
+    private void execute(LogEntry entry) throws StorageException {
+        if (entry.index() <= machine.appliedIndex()) {
+            return;
+        }
+        if (history.epochAt(entry.index()) > epoch) {
+            if (machine.end() == null) {
+                throw failed("entry " + machine.appliedIndex() + " has not ended epoch " + epoch + " here");
+            }
+            epoch++;
+            Settings agreed = configuration().settings();
+            machine = GroupMachine.continuing(
+                    machine.freeze(), history.context(epoch), code.limits(agreed), agreed, machines(false));
+            judgeChanges();
+        }
+        if (machine.end() == null) {
+            machine.apply(entry, query -> false, result -> {});
+        }
+    }
+
+    private void judgeChanges() {
+        machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), new Ed25519Verifier()));
+    }
+
+    /** The newest intact snapshot that the log continues; null if execution begins with the first entry. */
+    private @Nullable LoadedSnapshot snapshot() throws IOException {
+        LogStart start = log.start();
+        LogTail boundary = start == null ? LogTail.EMPTY : start.boundary();
+        SnapshotStore store = SnapshotStore.open(disk.snapshots(history.group()));
+        // The base may not be marked yet. With it, no code of an earlier epoch is needed.
+        Manifest base = store.base(history.boundary(history.epoch()));
+        String damage = "its manifest is missing or damaged";
+        for (Manifest manifest : store.manifests()) {
+            boolean continued = (manifest.equals(base) && manifest.index() >= boundary.index())
+                    || (start != null
+                            && manifest.index() <= start.snapshot().index()
+                            && SnapshotStart.leadsOn(boundary, start.snapshot(), manifest, log::hash));
+            try {
+                if (continued) {
+                    return LoadedSnapshot.load(store, manifest);
+                }
+            } catch (DamagedSnapshotException e) {
+                damage = String.valueOf(e.getMessage());
+            }
+        }
+        if (boundary.index() > 0) {
+            throw failed("the log begins after " + boundary.index() + " and no snapshot that leads there is whole ("
+                    + damage + ")");
+        }
+        return null;
+    }
+
+    /** The rules of epoch 0 come from files. Returns whether they were adopted at the state {@code executed}. */
+    private boolean requireSameRules(long executed) throws StorageException {
+        Bytes record = log.rules();
+        if (record == null) {
+            return false;
+        }
+        Settings agreed = configuration().settings();
+        String version = MachineSource.version(definition().name(), code.machines(definition(), agreed));
+        ExecutionRules now = ExecutionRules.of(code.limits(agreed), agreed, version);
+        ExecutionRules before = ExecutionRules.decode(record.slice(Long.BYTES, record.length() - Long.BYTES));
+        if (!before.equals(now)) {
+            throw new StorageException(
+                    ErrorCode.WRONG_CONFIGURATION,
+                    "the log was executed under other rules (" + before.changeTo(now) + "). Put the old values back");
+        }
+        if (executed < record.u64(0)) {
+            throw failed("the snapshot at " + record.u64(0) + " is damaged, and earlier entries had other rules");
+        }
+        return executed == record.u64(0);
+    }
+
+    private Configuration configuration() throws StorageException {
+        Configuration found = epoch == 0 ? code.first() : EpochRecords.configuration(disk, history.group(), epoch);
+        if (found == null) {
+            throw failed("the configuration of epoch " + epoch + " is missing");
+        }
+        return found;
+    }
+
+    private GroupDefinition definition() throws StorageException {
+        return configuration().group(history.group()).orElseThrow();
+    }
+
+    private MachineSource machines(boolean newRules) throws StorageException {
+        GroupDefinition group = definition();
+        return new MachineSource(
+                code.machines(group, configuration().settings()), new MachineCalls(group.name()), newRules);
+    }
+
+    private static StorageException failed(String why) {
+        return new StorageException(ErrorCode.STORAGE_FAILED, why);
+    }
+}

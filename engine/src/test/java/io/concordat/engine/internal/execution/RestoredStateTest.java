@@ -1,0 +1,210 @@
+package io.concordat.engine.internal.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.api.Command;
+import io.concordat.api.Expiry;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.batch.LogEntry.LogChain;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.Change;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.HandoverCertificate;
+import io.concordat.change.internal.Proposal;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.crypto.Signer;
+import io.concordat.crypto.Signer.Ed25519Signer;
+import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.log.RecordLog.LogSetup;
+import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.restore.LogReplay;
+import io.concordat.engine.internal.restore.RestoredGroup;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.protocol.LogWrite.RecordOp;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** The log of a stopped node is executed, and its state becomes that of a new cluster. */
+class RestoredStateTest {
+    private static final Bytes CLUSTER = Bytes.wrap(new byte[16]);
+    private static final Bytes SAID = Bytes.utf8("said");
+    private static final long HOUR = 3_600_000_000_000L;
+
+    private final Ed25519Signer signer = new Ed25519Signer(Hash.of(SAID).bytes());
+    private final Roster roster =
+            new Roster("raft", List.of(new ClusterMember(1, signer.publicKey(), true, "", 0, 0, "")));
+    private final Configuration first = Configuration.first(
+            roster, List.of(), List.of(new GroupDefinition(0, "main", List.of(), List.of("1"), 0)), Settings.NONE, 2);
+    private final Configuration second = first.next().withSetting("limits.name-bytes", "100");
+    private final EpochHistory origin = new EpochHistory(CLUSTER, roster);
+    private final TestClient client = new TestClient(origin.context(0), "client");
+    private final InMemoryDisk disk = new InMemoryDisk();
+    private final List<RecordOp> writes = new ArrayList<>();
+    private LogEntry last = LogChain.genesis(origin.context(0), roster.membership(0));
+    private boolean failsWhenRestored;
+
+    @Test
+    void entriesAfterTheChangeThatEndedTheEpochAreNotExecuted() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        append(0, change());
+        append(0, client.commands(2, "void"));
+
+        LogReplay.Result replayed = replay(stored());
+        assertThat(said(replayed)).isEqualTo("before ");
+        assertThat(replayed.state().index()).isEqualTo(3);
+        assertThat(replayed.newest()).isEqualTo(second);
+    }
+
+    @Test
+    void aLogThatHoldsTwoEpochsAndNoBaseIsExecutedThroughBoth() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        append(0, change());
+        Handover handover =
+                new Handover(origin.context(0), 3, last.hash(), 0, roster, second.digest(), new TreeMap<>());
+        HandoverCertificate certificate =
+                new HandoverCertificate(handover, new TreeMap<>(Map.of(1, signer.sign(handover.signedBytes()))));
+        EpochHistory history = origin.extend(new EpochUpdate(List.of(certificate), second), new Ed25519Verifier());
+        append(0, client.commands(2, "void"));
+        writes.addAll(EpochRecords.enter(history, 0));
+        last = EpochRecords.first(history);
+        append(1, client.commands(2, "after"));
+
+        assertThat(said(replay(stored()))).isEqualTo("before after ");
+    }
+
+    @Test
+    void theFirstEntryOfTheNewClusterEndsAllSessionsAndThenPassesTheFloorOnce() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        LogReplay.Result restored = replay(restored(replay(stored())));
+        assertThat(said(restored)).isEqualTo("before ended floor-77 ");
+        assertThat(Restoration.read(restored.state().view())).isNull();
+    }
+
+    @Test
+    void aMachineThatFailsInRestoredDoesNotContinue() throws Exception {
+        append(0, client.open(HOUR), client.commands(1, "before"));
+        Disk restored = restored(replay(stored()));
+        failsWhenRestored = true;
+        assertThatThrownBy(() -> replay(restored)).hasMessageContaining("restored");
+    }
+
+    private Disk restored(LogReplay.Result saved) throws IOException {
+        Disk fresh = new InMemoryDisk();
+        SortedMap<Integer, Signer> voters = new TreeMap<>(Map.of(1, signer));
+        new RestoredGroup(origin, second, voters, saved.state(), new Restoration(77, false)).writeTo(fresh, 1);
+        return fresh;
+    }
+
+    private Bundle change() {
+        Proposal proposal = new Proposal(second, HOUR, false);
+        Change change = new Change.Decision(proposal, List.of(proposal.sign(signer, CLUSTER, 1, 5)));
+        return Bundle.change(
+                new Bundle.Identity(CLUSTER, 0, client.session(), client.key()),
+                change.encode(),
+                header -> Bytes.EMPTY);
+    }
+
+    private void append(long epoch, Bundle... bundles) {
+        last = LogChain.append(
+                last.hash(), 1, Batch.of(last.index() + 1, 0, 0, List.of(bundles)), origin.context(epoch));
+        writes.add(RecordOp.Put.of(last));
+    }
+
+    private Disk stored() throws IOException {
+        RecordLog.format(disk, origin.context(0), roster.membership(0), 1);
+        RecordLog.open(new LogSetup(disk, origin.context(0), roster.membership(0), 1, Limits.DEFAULTS))
+                .log()
+                .write(writes);
+        return disk;
+    }
+
+    private LogReplay.Result replay(Disk from) throws IOException {
+        StoredLog log = Objects.requireNonNull(StoredLog.open(from, 1, origin, new Ed25519Verifier()));
+        return LogReplay.run(from, log, new LogReplay.Code() {
+            @Override
+            public Configuration first() {
+                return first;
+            }
+
+            @Override
+            public Limits limits(Settings agreed) {
+                return Limits.DEFAULTS;
+            }
+
+            @Override
+            public Supplier<StateMachine> machines(GroupDefinition group, Settings agreed) {
+                return Diary::new;
+            }
+        });
+    }
+
+    private static String said(LogReplay.Result result) {
+        Bytes scoped = Bytes.concat(Bytes.wrap(new byte[] {1}), SAID);
+        return Objects.requireNonNull(result.state().view().get(scoped)).toUtf8();
+    }
+
+    /** Writes down each call. */
+    private final class Diary implements StateMachine {
+        private KeyedState state = new MerkleState();
+
+        @Override
+        public void open(KeyedState opened) {
+            state = opened;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            note(command.bytes().toUtf8());
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public void sessionEnded(Bytes session, Expiry at) {
+            note("ended");
+        }
+
+        @Override
+        public void restored(long floor) {
+            if (failsWhenRestored) {
+                throw new IllegalStateException("no floor");
+            }
+            note("floor-" + floor);
+        }
+
+        private void note(String word) {
+            state.put(
+                    SAID,
+                    Bytes.concat(Objects.requireNonNullElse(state.get(SAID), Bytes.EMPTY), Bytes.utf8(word + " ")));
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.concordat.node;
+
+import io.concordat.api.StateMachine;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.MachineVersions;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.execution.UserMachine;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.SecretFile;
+import io.concordat.storage.StoppedDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Continues a cluster that has lost its quorum for good, from the directory of one stopped member.
+ *
+ * <pre>{@code
+ * ClusterRecovery.of(Path.of("c/node-1")).host("ledger", Ledger::new).run();
+ * }</pre>
+ *
+ * <p>The member becomes the only one of a new cluster under Raft, as after {@link ClusterRestore}. Acknowledged
+ * commands that its log lacks are lost, and unacknowledged ones in it take effect. The old files are kept in the
+ * directory. If the process dies meanwhile, a second run finishes the work. Not thread-safe.
+ */
+public final class ClusterRecovery {
+    private final Path home;
+    private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
+    private @Nullable Path secret;
+    private Runnable beforeStep = () -> {};
+
+    private ClusterRecovery(Path home) {
+        this.home = home;
+    }
+
+    /** {@code home}: a directory {@code node-I}. */
+    public static ClusterRecovery of(Path home) {
+        return new ClusterRecovery(home);
+    }
+
+    /** The machine of a program's group, as for {@link io.concordat.NodeBuilder#host(String, Supplier)}. */
+    public ClusterRecovery host(String group, Supplier<StateMachine> machine) {
+        machines.merge(group, machine, MachineVersions::append);
+        return this;
+    }
+
+    /**
+     * For a cluster that has formed from a secret: the secret in {@code secretFile} gets that power in the new cluster,
+     * under Raft. Without this call none has it.
+     */
+    public ClusterRecovery secret(Path secretFile) {
+        secret = secretFile;
+        return this;
+    }
+
+    /** {@code step} runs before each file is moved, so that a test can stop the work there. */
+    ClusterRecovery beforeStep(Runnable step) {
+        beforeStep = step;
+        return this;
+    }
+
+    /**
+     * If the directory above is that of the whole cluster, its {@code cluster.toml} is replaced too. Without an {@code
+     * admin.toml} there or in the member's directory, a new one is written to the latter.
+     *
+     * @throws ConfigRefused if a file or a machine is missing or wrong; then nothing was changed
+     * @throws IOException also if the directory is damaged or in use
+     */
+    public RestoredCluster run() throws IOException {
+        NodeFile own = NodeFile.read(home);
+        HomeSwap swap = new HomeSwap(home, beforeStep);
+        try (StoppedDirectory data = new StoppedDirectory(home.resolve(NodeFile.DATA))) {
+            if (!HomeSwap.interrupted(home)) {
+                prepare(NodeDirectory.read(home, own), data, swap);
+            }
+            return swap.finish();
+        } catch (MachineFailure | UserMachine.ApplyFailedException e) {
+            throw new ConfigRefused(
+                    ErrorCode.FAILED,
+                    e.getMessage() + ". Nothing was changed",
+                    "a state machine that executes the log");
+        }
+    }
+
+    private void prepare(NodeDirectory directory, StoppedDirectory data, HomeSwap swap) throws IOException {
+        ClusterFile first = directory.epochs().first();
+        Survivor survivor;
+        try (Disk disk = data.read(first.id(), directory.own().node())) {
+            survivor = new Survivor(directory, disk, new MachineCatalog(machines, true));
+        }
+        ClusterMember self = directory.self(directory.epochs().known()).asVoter(true);
+        Configuration newest = survivor.configuration();
+        List<EnrolledClient> clients = new ArrayList<>(newest.clients());
+        ClientFile admin =
+                hasAdministrator(first) ? null : new ClientFile(Ed25519Key.generate(new SecureRandom()), true);
+        if (admin != null) {
+            clients.add(new EnrolledClient("", admin.key().publicKey(), true));
+        }
+        // PBFT needs four members, and only a running cluster can add them.
+        SuccessorCluster cluster = new SuccessorCluster(
+                newest.withRoster(new Roster("raft", List.of(self))).withClients(clients), Instant.now(), secret);
+        Path fresh = swap.begin();
+        cluster.write(node -> fresh, survivor);
+        if (admin != null) {
+            SecretFile.create(fresh.resolve(ClientFile.ADMIN), admin.write());
+        }
+        swap.commit(first.id(), cluster.result(survivor.indexes()));
+    }
+
+    /** The administrator's key may have been lost with the other machines. */
+    private boolean hasAdministrator(ClusterFile first) {
+        Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
+        return Files.exists(home.resolve(ClientFile.ADMIN))
+                || (shared != null && Files.exists(shared.resolve(ClientFile.ADMIN)));
+    }
+}

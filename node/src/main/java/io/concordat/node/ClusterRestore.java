@@ -1,0 +1,269 @@
+package io.concordat.node;
+
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.Settings;
+import io.concordat.engine.internal.snapshot.ForeignSnapshot;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.files.BackupFile;
+import io.concordat.files.BackupHead;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.HeapBudget;
+import io.concordat.files.HostAddress;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.SecretFile;
+import io.concordat.remote.Backup;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the directory of a new cluster from a backup.
+ *
+ * <pre>{@code
+ * ClusterRestore.from(Path.of("c.backup")).set("jvm.heap", "2GiB").into(Path.of("c2"));
+ * }</pre>
+ *
+ * <p>The cluster gets a new id and new member keys, and all sessions end. Enrolled clients keep their keys and need the
+ * new {@code cluster.toml}. Unless they are set here, protocol, settings and the addresses of the voters are those of
+ * the backup. No state machine is needed. Stop the old cluster and wait for its leases to end before the new one
+ * starts. Not thread-safe.
+ */
+public final class ClusterRestore {
+    private static final int USUAL_PORT = 7400;
+
+    /** Between the machines of backup and restore. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+    private final Path file;
+    private final SortedMap<String, String> settings = new TreeMap<>();
+    private List<String> hosts = List.of();
+    private @Nullable Integer basePort;
+    private @Nullable Integer nodes;
+    private @Nullable Path secret;
+    private Clock clock = Clock.systemUTC();
+
+    private ClusterRestore(Path file) {
+        this.file = file;
+    }
+
+    public static ClusterRestore from(Path backup) {
+        return new ClusterRestore(backup);
+    }
+
+    /** One for all nodes, or one per node, as for {@code concordat init}. */
+    public ClusterRestore hosts(List<String> all) {
+        hosts = List.copyOf(all);
+        return this;
+    }
+
+    public ClusterRestore basePort(int port) {
+        basePort = port;
+        return this;
+    }
+
+    public ClusterRestore nodes(int count) {
+        nodes = count;
+        return this;
+    }
+
+    /** A key of {@code concordat config docs}, also {@code protocol}. A backup holds no keys of {@code node.toml}. */
+    public ClusterRestore set(String key, String value) {
+        settings.put(key.strip(), value.strip());
+        return this;
+    }
+
+    /**
+     * For a cluster that has formed from a secret: the secret in {@code secretFile} gets that power in the new cluster,
+     * under Raft. Without this call none has it.
+     */
+    public ClusterRestore secret(Path secretFile) {
+        secret = secretFile;
+        return this;
+    }
+
+    ClusterRestore clock(Clock other) {
+        clock = other;
+        return this;
+    }
+
+    /**
+     * Reads the whole backup and writes nothing.
+     *
+     * @throws ConfigRefused VERIFICATION_FAILED if it is damaged
+     */
+    public Backup verify() throws IOException {
+        try (BackupFile backup = BackupFile.open(file)) {
+            return new Backup(file, Files.size(file), backup.head().history().epoch(), verify(backup));
+        }
+    }
+
+    /**
+     * Writes {@code directory}, which is new or empty, in the layout of {@code concordat init}.
+     *
+     * @throws ConfigRefused if the backup is damaged or an option is wrong; then nothing was written
+     */
+    public RestoredCluster into(Path directory) throws IOException {
+        ClusterInit.requireNew(directory);
+        try (BackupFile backup = BackupFile.open(file)) {
+            SortedMap<String, Long> indexes = verify(backup);
+            Configuration saved = backup.head().configuration();
+            ClusterInit layout = layout(directory, saved);
+            Settings own = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
+            Configuration wanted = wanted(saved, layout);
+            HeapBudget.check(wanted.settings(), wanted.groups().size(), ConfigKeys.bytes(own, "jvm.heap"));
+
+            SortedMap<Path, ClientFile> clients = clients(directory, layout.nodes());
+            List<EnrolledClient> enrolled = new ArrayList<>(wanted.clients());
+            clients.values()
+                    .forEach(each ->
+                            enrolled.add(new EnrolledClient("", each.key().publicKey(), each.admin())));
+            SuccessorCluster cluster = new SuccessorCluster(wanted.withClients(enrolled), now(backup.head()), secret);
+
+            Files.createDirectories(Files.exists(directory) ? directory.toRealPath() : directory);
+            EpochHistory history = cluster.write(node -> home(directory, node), group -> snapshot(backup, group)
+                    .load());
+            for (Map.Entry<Path, ClientFile> client : clients.entrySet()) {
+                SecretFile.create(client.getKey(), client.getValue().write());
+            }
+            EpochsFile.write(directory, history);
+            publish(directory, cluster.first(), own);
+            return cluster.result(indexes);
+        }
+    }
+
+    /** No node starts without {@code node.toml}, and no command without {@code cluster.toml}. So they come last. */
+    private static void publish(Path directory, ClusterFile cluster, Settings own) throws IOException {
+        ClusterInit.sync(directory);
+        for (ClusterFile.NodeEntry entry : cluster.nodes()) {
+            DurableFiles.replace(
+                    home(directory, entry.node()).resolve(NodeFile.NAME), new NodeFile(entry.node(), own).write());
+        }
+        DurableFiles.replace(directory.resolve(ClusterFile.NAME), cluster.write());
+    }
+
+    private SortedMap<String, Long> verify(BackupFile backup) throws IOException {
+        SortedMap<String, Long> indexes = new TreeMap<>();
+        for (GroupDefinition group : backup.head().configuration().groups()) {
+            try {
+                snapshot(backup, group).verify();
+            } catch (SnapshotStore.DamagedSnapshotException e) {
+                throw BackupFile.damaged(file, "group " + group.name() + ": " + e.getMessage());
+            }
+            indexes.put(group.name(), backup.snapshot(group.id()).index());
+        }
+        return indexes;
+    }
+
+    private ForeignSnapshot snapshot(BackupFile backup, GroupDefinition group) throws IOException {
+        int id = group.id();
+        try {
+            return new ForeignSnapshot(backup.snapshot(id), backup.manifest(id), number -> backup.chunk(id, number));
+        } catch (MalformedException e) {
+            throw BackupFile.damaged(file, "group " + group.name() + ": " + e.getMessage());
+        }
+    }
+
+    /** What {@code init} would make of the options, which it checks. */
+    private ClusterInit layout(Path directory, Configuration saved) throws IOException {
+        for (String key : List.of("services", "groups")) {
+            if (settings.containsKey(key)) {
+                throw ConfigRefused.usage(
+                        key + " cannot be set by a restore", "`concordat config set` when the cluster runs");
+            }
+        }
+        List<ClusterMember> voters = saved.roster().voters();
+        int count = nodes != null ? nodes : hosts.size() > 1 ? hosts.size() : voters.size();
+        List<String> where = hosts;
+        if (hosts.isEmpty()) {
+            boolean oneHost =
+                    voters.stream().map(ClusterMember::host).distinct().count() == 1;
+            where = voters.stream()
+                    .limit(oneHost ? 1 : count)
+                    .map(ClusterMember::host)
+                    .toList();
+        }
+        int port = basePort != null ? basePort : hosts.isEmpty() ? voters.get(0).peerPort() : USUAL_PORT;
+        String protocol = settings.getOrDefault("protocol", saved.roster().protocol());
+        ClusterInit layout = new ClusterInit(directory, protocol, count, where, port, settings, false);
+        layout.check();
+        return layout;
+    }
+
+    private Configuration wanted(Configuration saved, ClusterInit layout) {
+        List<ClusterMember> voters = saved.roster().voters();
+        boolean samePlaces = hosts.isEmpty() && basePort == null && layout.nodes() <= voters.size();
+        List<HostAddress> addresses = samePlaces ? List.of() : layout.addresses();
+        List<ClusterMember> members = new ArrayList<>();
+        for (int i = 0; i < layout.nodes(); i++) {
+            ClusterMember old = voters.get(Math.min(i, voters.size() - 1));
+            ClusterMember placed = samePlaces
+                    ? old
+                    : old.at(
+                            addresses.get(i).host(),
+                            addresses.get(i).port(),
+                            addresses.get(i).port() + 1);
+            String name = i < voters.size() ? old.name() : "";
+            members.add(new ClusterMember(
+                    i + 1, old.key(), true, placed.host(), placed.peerPort(), placed.clientPort(), name));
+        }
+        TreeMap<String, String> agreed = new TreeMap<>(saved.settings().values());
+        agreed.putAll(layout.settingsOf(ConfigKey.Scope.CLUSTER));
+        agreed.remove("protocol");
+        return Configuration.first(
+                new Roster(layout.protocol(), members),
+                saved.clients(),
+                saved.groups(),
+                ConfigKeys.explicit(Settings.of(agreed)),
+                saved.revision());
+    }
+
+    /** A backup holds no private key, so the identities that {@code init} writes are drawn anew. */
+    private static SortedMap<Path, ClientFile> clients(Path directory, int nodes) {
+        SecureRandom random = new SecureRandom();
+        SortedMap<Path, ClientFile> all = new TreeMap<>();
+        all.put(directory.resolve(ClientFile.ADMIN), new ClientFile(Ed25519Key.generate(random), true));
+        all.put(directory.resolve(ClientFile.NAME), new ClientFile(Ed25519Key.generate(random), false));
+        for (int node = 1; node <= nodes; node++) {
+            all.put(home(directory, node).resolve(ClientFile.NAME), new ClientFile(Ed25519Key.generate(random), false));
+        }
+        return all;
+    }
+
+    private Instant now(BackupHead head) {
+        Instant now = clock.instant();
+        if (now.plus(CLOCK_SKEW).isBefore(head.taken())) {
+            throw ConfigRefused.usage(
+                    "the clock of this machine shows " + now + ", and the backup was taken at " + head.taken()
+                            + ". New fences follow from the clock, and could repeat",
+                    "a machine with the right time");
+        }
+        return now;
+    }
+
+    private static Path home(Path directory, int node) {
+        return directory.resolve("node-" + node);
+    }
+}

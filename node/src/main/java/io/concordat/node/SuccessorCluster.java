@@ -1,0 +1,159 @@
+package io.concordat.node;
+
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.Settings;
+import io.concordat.crypto.Signer;
+import io.concordat.crypto.Signer.Ed25519Signer;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.Restoration;
+import io.concordat.engine.internal.restore.RestoredGroup;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.RocksDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster that continues the state of another one. It has a new id and new member keys, so no old member can join it
+ * and no old signature counts in it. Groups, settings and the keys of clients stay.
+ */
+final class SuccessorCluster {
+    private final SortedMap<Integer, Ed25519Key> keys = new TreeMap<>();
+    private final SortedMap<Integer, Signer> signers = new TreeMap<>();
+    private final Configuration next;
+    private final ClusterFile first;
+    private final long floor;
+
+    /** The state of each group, asked for one after the other. */
+    interface States {
+        FrozenGroup of(GroupDefinition group) throws IOException;
+
+        /** Whether other versions than those of {@code group} have written its state. */
+        default boolean newRules(GroupDefinition group) {
+            return false;
+        }
+    }
+
+    /**
+     * Throws {@link ConfigRefused}.
+     *
+     * @param wanted with voters only, whose keys are replaced
+     * @param secret the file of a cluster that has formed from a secret; null ends the power of that secret
+     */
+    SuccessorCluster(Configuration wanted, Instant now, @Nullable Path secret) {
+        SecureRandom random = new SecureRandom();
+        byte[] id = new byte[GroupContext.CLUSTER_ID_LENGTH];
+        random.nextBytes(id);
+        List<ClusterMember> members = new ArrayList<>();
+        for (ClusterMember member : wanted.roster().members()) {
+            Ed25519Key key = Ed25519Key.generate(random);
+            keys.put(member.node(), key);
+            signers.put(member.node(), new Ed25519Signer(key.seed()));
+            members.add(member.withKey(key.publicKey()));
+        }
+        Roster roster = new Roster(wanted.roster().protocol(), members);
+        List<GroupDefinition> groups = wanted.groups().stream()
+                .map(group -> new GroupDefinition(group.id(), group.name(), group.services(), group.versions(), 0))
+                .toList();
+        // Members that are added later must not get the number, and so the directory, of an old one.
+        Roster highest = new Roster(
+                roster.protocol(),
+                List.of(new ClusterMember(wanted.lastNode(), members.get(0).key(), true, "", 0, 0, "")));
+        this.next = Configuration.first(
+                        highest, clients(wanted, Bytes.wrap(id), secret), groups, wanted.settings(), wanted.revision())
+                .withRoster(roster)
+                .next();
+        if (next.encode().length() > Configuration.MAX_BYTES) {
+            throw ConfigRefused.usage("there is no room for the keys of further clients", "fewer nodes");
+        }
+        ConfigurationChecks.ofStart(next);
+        this.first =
+                new ClusterFile(Bytes.wrap(id), "", List.of(), List.of(), List.of(), List.of(), Settings.NONE).at(next);
+        this.floor = ChronoUnit.MICROS.between(Instant.EPOCH, now);
+    }
+
+    /** The key of a secret follows from the cluster's id, so the old one is of no use. */
+    private static List<EnrolledClient> clients(Configuration wanted, Bytes id, @Nullable Path secret) {
+        List<EnrolledClient> clients = new ArrayList<>(wanted.clients());
+        boolean hadSecret = clients.removeIf(EnrolledClient::isOfSecret);
+        if (secret != null && hadSecret && !wanted.roster().byzantine()) {
+            Ed25519Key key = FormingPlan.secret(secret.toString()).administrator(id);
+            clients.add(new EnrolledClient(EnrolledClient.SECRET, key.publicKey(), true));
+        }
+        return clients;
+    }
+
+    ClusterFile first() {
+        return first;
+    }
+
+    RestoredCluster result(SortedMap<String, Long> indexes) {
+        return new RestoredCluster(first.id().toHex(), first.protocol(), List.copyOf(keys.keySet()), floor, indexes);
+    }
+
+    /** Writes data, key, epochs and {@code cluster.toml} of each node. Returns the history for clients. */
+    EpochHistory write(IntFunction<Path> homes, States states) throws IOException {
+        SortedMap<Integer, Disk> disks = new TreeMap<>();
+        EpochHistory history = first.history();
+        try {
+            for (int node : keys.keySet()) {
+                disks.put(node, newDisk(homes.apply(node), node));
+            }
+            for (GroupDefinition group : next.groups()) {
+                RestoredGroup restored = new RestoredGroup(
+                        first.history().forGroup(group.id(), 0),
+                        next,
+                        signers,
+                        states.of(group),
+                        new Restoration(floor, states.newRules(group)));
+                for (Map.Entry<Integer, Disk> disk : disks.entrySet()) {
+                    restored.writeTo(disk.getValue(), disk.getKey());
+                }
+                history = group.id() == 0 ? restored.history() : history;
+            }
+            for (Disk disk : disks.values()) {
+                disk.close();
+            }
+        } finally {
+            disks.values().forEach(disk -> NodeShutdown.closeEach(disk::abandon));
+        }
+        for (Map.Entry<Integer, Ed25519Key> key : keys.entrySet()) {
+            Path home = homes.apply(key.getKey());
+            key.getValue().write(home.resolve(NodeFile.KEY_FILE));
+            EpochsFile.write(home, history);
+            Files.writeString(home.resolve(ClusterFile.NAME), first.write());
+        }
+        return history;
+    }
+
+    private Disk newDisk(Path home, int node) throws IOException {
+        DurableFiles.createDirectories(home);
+        DataDirectory.create(home.resolve(NodeFile.DATA), first.id(), node);
+        DataDirectory data = DataDirectory.open(home.resolve(NodeFile.DATA), first.id(), node);
+        return RocksDisk.open(data, true, 0, disk -> data.markChanging());
+    }
+}

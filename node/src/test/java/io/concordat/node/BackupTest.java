@@ -1,0 +1,187 @@
+package io.concordat.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.StoredSnapshots;
+import io.concordat.client.Administration;
+import io.concordat.engine.HostSetup;
+import io.concordat.files.ClientFile;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.remote.Backup;
+import io.concordat.remote.ClusterConnection;
+import io.concordat.storage.Volume;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport;
+import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.Transport.ClientReceiver;
+import io.concordat.transport.wire.ClientWire;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who may take a backup, and whom it believes. */
+class BackupTest {
+    @TempDir
+    Path home;
+
+    @Test
+    void aByzantineMemberCannotPutItsOwnSnapshotOrItsOwnChunksIntoABackup() throws Exception {
+        Path file = home.resolve("c.backup");
+        AtomicInteger forged = new AtomicInteger();
+        try (TicketCluster cluster = TicketCluster.init(home.resolve("c"), "pbft", 4)) {
+            cluster.start(
+                    1,
+                    setup -> answering(setup, (operation, answer) -> {
+                        forged.incrementAndGet();
+                        return operation == NodeOperations.SNAPSHOTS
+                                ? withInventedSnapshot(answer)
+                                : Bytes.utf8("forged");
+                    }));
+            cluster.start(2, UnaryOperator.identity());
+            cluster.start(3, UnaryOperator.identity());
+            cluster.add(7);
+            Backup written = cluster.backup(file);
+            assertThat(forged).hasPositiveValue();
+            assertThat(written.indexes().values()).allMatch(index -> index < 1_000_000);
+            assertThat(ClusterRestore.from(file).verify()).isEqualTo(written);
+        }
+    }
+
+    @Test
+    void aSecondBackupReplacesTheFirstAndNoOtherFileIsReplaced() throws Exception {
+        Path file = home.resolve("c.backup");
+        try (TicketCluster cluster =
+                TicketCluster.init(home.resolve("c"), "raft", 1).startAll()) {
+            long first = cluster.backup(file).indexes().get("main");
+            assertThat(cluster.backup(file).indexes().get("main")).isGreaterThan(first);
+
+            Path notes = Files.writeString(home.resolve("notes"), "keep");
+            assertThatThrownBy(() -> cluster.backup(notes)).hasMessageContaining("is no backup");
+            assertThat(notes).hasContent("keep");
+        }
+    }
+
+    @Test
+    void aBackupThatFailsLeavesTheEarlierOneAndNothingElse() throws Exception {
+        Path file = Files.createDirectory(home.resolve("backups")).resolve("c.backup");
+        AtomicBoolean damaging = new AtomicBoolean();
+        try (TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1)) {
+            cluster.start(
+                    1,
+                    setup -> answering(
+                            setup,
+                            (operation, answer) -> damaging.get() && operation == NodeOperations.SNAPSHOT_PIECE
+                                    ? Bytes.EMPTY
+                                    : answer));
+            Backup earlier = cluster.backup(file);
+            damaging.set(true);
+            assertThatThrownBy(() -> cluster.backup(file)).hasMessageContaining("node 1: it has sent other bytes");
+            assertThat(Volume.list(home.resolve("backups"))).containsExactly(file);
+            assertThat(ClusterRestore.from(file).verify()).isEqualTo(earlier);
+        }
+    }
+
+    @Test
+    void anOrdinaryClientGetsNoSnapshot() throws Exception {
+        try (TicketCluster cluster =
+                        TicketCluster.init(home.resolve("c"), "raft", 1).startAll();
+                ClusterConnection ordinary = ClusterConnection.open(
+                        cluster.file(), ClientFile.read(home.resolve("c/client.toml")), "main")) {
+            SnapshotId id = new SnapshotId(1, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO, 0, 0);
+            Map.of(
+                            NodeOperations.SNAPSHOTS,
+                            Bytes.wrap(new byte[20]),
+                            NodeOperations.SNAPSHOT_PIECE,
+                            id.encode(new ByteWriter(160).u32(0)).u32(0).toBytes())
+                    .forEach((operation, question) -> assertThatThrownBy(() -> Administration.through(ordinary.client())
+                                    .operation(1, operation, question, TicketCluster.PATIENCE)
+                                    .join())
+                            .hasMessageContaining("WRONG_IDENTITY"));
+        }
+    }
+
+    private static Bytes withInventedSnapshot(Bytes answer) {
+        try {
+            StoredSnapshots real = ByteReader.all(answer, StoredSnapshots::decode);
+            StoredSnapshots.Stored invented =
+                    new StoredSnapshots.Stored(new SnapshotId(1_000_000, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO, 0, 0), 0);
+            List<StoredSnapshots.Stored> all = new ArrayList<>(List.of(invented, invented));
+            all.addAll(real.snapshots());
+            return new StoredSnapshots(1, all).encode();
+        } catch (MalformedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** A node whose answers about snapshots pass through {@code change}. */
+    private static HostSetup answering(HostSetup setup, BiFunction<Integer, Bytes, Bytes> change) {
+        Transport transport = proxy(Transport.class, (self, method, arguments) -> {
+            if (method.getName().equals("start")) {
+                arguments[1] = receiver((ClientReceiver) arguments[1], change);
+            }
+            return method.invoke(setup.transport(), arguments);
+        });
+        return new HostSetup(
+                setup.self(),
+                setup.cluster(),
+                setup.genesis(),
+                setup.signing(),
+                setup.settings(),
+                setup.limits(),
+                setup.protocol(),
+                setup.groups(),
+                setup.disk(),
+                transport,
+                setup.runtime(),
+                setup.signer(),
+                setup.verifier(),
+                setup.facts());
+    }
+
+    private static ClientReceiver receiver(ClientReceiver real, BiFunction<Integer, Bytes, Bytes> change) {
+        return proxy(ClientReceiver.class, (self, method, arguments) -> {
+            if (method.getName().equals("received")
+                    && arguments[1] instanceof Frame frame
+                    && frame.kind() == Frame.Kind.ADMIN) {
+                int operation = ClientWire.AdminRequest.parseFrom(frame.header().toArray())
+                        .getOperation();
+                if (operation == NodeOperations.SNAPSHOTS || operation == NodeOperations.SNAPSHOT_PIECE) {
+                    arguments[0] =
+                            connection((ClientConnection) arguments[0], answer -> change.apply(operation, answer));
+                }
+            }
+            return method.invoke(real, arguments);
+        });
+    }
+
+    private static ClientConnection connection(ClientConnection real, UnaryOperator<Bytes> change) {
+        return proxy(ClientConnection.class, (self, method, arguments) -> {
+            if (method.getName().equals("send") && arguments[0] instanceof Frame frame) {
+                arguments[0] =
+                        Frame.of(frame.kind(), frame.group(), frame.header(), change.apply(frame.joinedPayload()));
+            }
+            return method.invoke(real, arguments);
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}

@@ -1,0 +1,234 @@
+package io.concordat.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.Concordat;
+import io.concordat.NodeBuilder;
+import io.concordat.api.Node;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.client.MemberAddress;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.SecretFile;
+import io.concordat.remote.ConcordatAdmin;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.Volume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A cluster has lost its quorum, and continues from one member. */
+class ClusterRecoveryTest {
+    @TempDir
+    Path home;
+
+    @ParameterizedTest
+    @CsvSource({"raft,3", "pbft,4"})
+    void theSurvivorServesAloneWithAllDataAndTheOldMembersStayOut(String protocol, int nodes) throws Exception {
+        TicketCluster cluster = TicketCluster.init(home.resolve("c"), protocol, nodes);
+        long fence;
+        try (cluster) {
+            cluster.startAll();
+            // Node 2 is part of every quorum now.
+            cluster.stop(nodes);
+            cluster.add(7);
+            cluster.ticket();
+            fence = cluster.fence("held");
+            // Under PBFT a member may have voted for the last command and not have stored its certificate.
+            cluster.issued();
+            cluster.add(0);
+        }
+        Bytes old = cluster.file().id();
+
+        RestoredCluster made = recovery(cluster.home(2)).run();
+        assertThat(made.nodes()).containsExactly(2);
+        assertThat(cluster.file().id().toHex()).isEqualTo(made.id()).isNotEqualTo(old.toHex());
+        try (cluster) {
+            cluster.startAll();
+            RunningNode stranger = cluster.start(1, UnaryOperator.identity());
+            assertThat(cluster.add(1)).isEqualTo(8);
+            assertThat(cluster.issued()).isEqualTo(1);
+            assertThat(cluster.ticket()).isEqualTo(made.floor() + 1);
+            assertThat(cluster.fence("held")).isGreaterThan(fence);
+            assertThat(stranger.status("main").leader()).isZero();
+            try (ConcordatAdmin admin = cluster.admin()) {
+                ClusterMember added = admin.addLearner(
+                        Ed25519Key.generate(new SecureRandom()).publicKey(),
+                        new MemberAddress(
+                                "127.0.0.1",
+                                stranger.entry().peerPort() + 4,
+                                stranger.entry().peerPort() + 5));
+                assertThat(added.node()).as("no number of an old member").isEqualTo(nodes + 1);
+            }
+        }
+    }
+
+    @Test
+    void theNewestConfigurationAndGroupsThatWereAddedSurvive() throws Exception {
+        TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1);
+        Configuration last;
+        try (cluster;
+                ConcordatAdmin admin = cluster.startAll().admin()) {
+            cluster.add(7);
+            admin.addGroup("more", List.of("counter"));
+            TicketCluster.add(cluster.client().group("more"), 3);
+            admin.addClient("shop", false);
+            last = admin.set("limits.name-bytes", "100");
+            cluster.add(1);
+        }
+        recovery(cluster.home(1)).run();
+        try (cluster;
+                ConcordatAdmin admin = cluster.startAll().admin()) {
+            assertThat(cluster.add(0)).isEqualTo(8);
+            assertThat(TicketCluster.add(cluster.client().group("more"), 0)).isEqualTo(3);
+            assertThat(admin.configuration().clients()).isEqualTo(last.clients());
+            assertThat(admin.configuration().settings()).isEqualTo(last.settings());
+        }
+    }
+
+    @Test
+    void aRecoveryThatDiesAfterEveryStepIsFinishedByTheNextRunAndKeepsTheOldMember() throws Exception {
+        TicketCluster cluster = stoppedWithSevenOrders();
+        Path node = cluster.home(1);
+        Map<Path, Hash> before = files(node);
+        String old = cluster.file().id().toHex();
+
+        assertThatThrownBy(() -> dyingAfter(0, node)).isInstanceOf(CancellationException.class);
+        assertThat(files(node)).containsAllEntriesOf(before);
+        int deaths = 0;
+        RestoredCluster made = null;
+        while (made == null) {
+            try {
+                made = dyingAfter(1, node);
+            } catch (CancellationException e) {
+                deaths++;
+                assertThatThrownBy(() -> cluster.start(1, UnaryOperator.identity()))
+                        .hasMessageContaining("was interrupted");
+            }
+        }
+        assertThat(deaths).isGreaterThan(20);
+        before.remove(Path.of(ClientFile.NAME));
+        assertThat(files(node.resolve("before-recovery-" + old.substring(0, 8))))
+                .isEqualTo(before);
+        try (cluster) {
+            assertThat(cluster.startAll().add(0)).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void aDirectoryAloneGetsANewAdministratorAndItsDataStaysOnItsVolume() throws Exception {
+        Path node = Files.move(stoppedWithSevenOrders().home(1), home.resolve("node-1"));
+        Path volume = Files.move(node.resolve(NodeFile.DATA), home.resolve("volume"));
+        Files.createSymbolicLink(node.resolve(NodeFile.DATA), volume);
+
+        RestoredCluster made = recovery(node).run();
+        assertThat(volume.resolve("IDENTITY")).content().contains(made.id());
+        try (TicketCluster alone = new TicketCluster(home);
+                ConcordatAdmin admin = ConcordatAdmin.connect(node.resolve(ClientFile.ADMIN))) {
+            alone.start(1, UnaryOperator.identity());
+            assertThat(admin.renew().epoch()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void anEmptyNodeJoinsWithTheSecretAfterAFormedClusterWasRecovered() throws Exception {
+        Path secret = home.resolve("secret");
+        SecretFile.create(secret, "0123456789abcdef0123456789abcdef");
+        int port = PortAllocator.freeRun(20);
+        Function<String, NodeBuilder> member = name -> Concordat.node(home.resolve(name))
+                .peers("a=127.0.0.1:" + port + ",b=127.0.0.1:" + (port + 10))
+                .self(name)
+                .secret(secret)
+                .host("tickets", Tickets::new)
+                .set("client.timeout", "60s");
+        try (Node a = member.apply("a").start();
+                Node b = member.apply("b").start()) {
+            a.group("tickets").submit(Bytes.EMPTY).join().orThrow();
+            b.group("tickets").submit(Bytes.EMPTY).join().orThrow();
+        }
+        DurableFiles.deleteTree(home.resolve("a"));
+
+        recovery(home.resolve("b")).secret(secret).run();
+        try (Node b = member.apply("b").start();
+                Node a = member.apply("a").start()) {
+            assertThat(a.group("tickets").query(Bytes.EMPTY).join().orThrow()).isEqualTo(Bytes.utf8("2"));
+            assertThat(b.configuration().roster().members())
+                    .extracting(ClusterMember::name)
+                    .containsExactly("b", "a");
+        }
+    }
+
+    @Test
+    void whatCannotBeRecoveredIsRefusedAndStaysAsItIs() throws Exception {
+        TicketCluster cluster = stoppedWithSevenOrders();
+        Path node = cluster.home(1);
+        Map<Path, Hash> before = files(node);
+        assertThatThrownBy(() -> ClusterRecovery.of(node).run()).hasMessageContaining("'tickets'");
+        assertThat(files(node)).isEqualTo(before);
+
+        Path file = node.resolve(ClusterFile.NAME);
+        String text = Files.readString(file);
+        Files.writeString(file, text + "limits.name-bytes = 100\n");
+        assertThatThrownBy(() -> recovery(node).run()).hasMessageContaining("limits.name-bytes was");
+        Files.writeString(file, text);
+        assertThat(files(node)).isEqualTo(before);
+
+        try (cluster) {
+            cluster.startAll();
+            assertThatThrownBy(() -> recovery(node).run()).hasMessageContaining("is in use");
+        }
+        Path unused = TicketCluster.init(home.resolve("unused"), "raft", 3).home(1);
+        assertThatThrownBy(() -> recovery(unused).run()).hasMessageContaining("holds no log");
+    }
+
+    private TicketCluster stoppedWithSevenOrders() throws Exception {
+        try (TicketCluster cluster =
+                TicketCluster.init(home.resolve("c"), "raft", 1).startAll()) {
+            cluster.add(7);
+            return cluster;
+        }
+    }
+
+    private static ClusterRecovery recovery(Path node) {
+        return ClusterRecovery.of(node).host("tickets", Tickets::new);
+    }
+
+    private static RestoredCluster dyingAfter(int steps, Path node) throws IOException {
+        AtomicInteger left = new AtomicInteger(steps);
+        return recovery(node)
+                .beforeStep(() -> {
+                    if (left.getAndDecrement() == 0) {
+                        throw new CancellationException();
+                    }
+                })
+                .run();
+    }
+
+    private static Map<Path, Hash> files(Path directory) throws IOException {
+        Map<Path, Hash> all = new TreeMap<>();
+        for (Path file : Volume.walk(directory)) {
+            if (Files.isRegularFile(file) && !file.endsWith("LOCK")) {
+                all.put(directory.relativize(file), Hash.of(Bytes.wrap(Files.readAllBytes(file))));
+            }
+        }
+        return all;
+    }
+}

@@ -1,0 +1,216 @@
+package io.concordat.node;
+
+import static io.concordat.node.Eventually.eventually;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.ConcordatClient;
+import io.concordat.storage.Volume;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A backup of a running cluster, and new clusters that are made from it. */
+class ClusterRestoreTest {
+    @TempDir
+    static Path shared;
+
+    /** Of a Raft cluster with 7 orders and one ticket. */
+    private static Path saved;
+
+    @TempDir
+    Path home;
+
+    @BeforeAll
+    static void save() throws Exception {
+        saved = shared.resolve("saved.backup");
+        try (TicketCluster old =
+                TicketCluster.init(shared.resolve("c"), "raft", 1).startAll()) {
+            old.add(7);
+            old.ticket();
+            old.backup(saved);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft,3", "pbft,4"})
+    void theRestoredClusterHasTheDataOfAllGroupsAndNoHeldLock(String protocol, int nodes) throws Exception {
+        Path file = home.resolve("c.backup");
+        long fence;
+        long ticket;
+        try (TicketCluster old =
+                TicketCluster.init(home.resolve("c"), protocol, nodes).startAll()) {
+            old.add(7);
+            old.ticket();
+            old.fence("held");
+            old.stop(nodes);
+            assertThat(old.backup(file).indexes()).containsOnlyKeys("main", "tickets");
+            old.add(100);
+            ticket = old.ticket();
+            fence = old.fence("later");
+        }
+        RestoredCluster made = ClusterRestore.from(file).into(home.resolve("again"));
+        assertThat(made.protocol()).isEqualTo(protocol);
+        try (TicketCluster again = new TicketCluster(home.resolve("again")).startAll()) {
+            assertThat(again.add(0)).isEqualTo(7);
+            assertThat(again.issued()).isEqualTo(1);
+            assertThat(again.ticket()).isGreaterThan(ticket).isEqualTo(made.floor() + 1);
+            assertThat(again.fence("held")).isGreaterThan(fence).isEqualTo(made.floor() + 1);
+
+            again.stop(2);
+            Volume.clear(again.home(2).resolve(NodeFile.DATA));
+            RunningNode wiped = again.start(2, UnaryOperator.identity());
+            eventually("a wiped member gets the restored state", () -> made.indexes().entrySet().stream()
+                    .allMatch(group -> wiped.status(group.getKey()).appliedIndex() > group.getValue() + 1));
+        }
+    }
+
+    @Test
+    void fencesGrowWhenOneBackupIsRestoredTwiceAndOldClientKeysStayValid() throws Exception {
+        long fence = 0;
+        long ticket = 0;
+        for (String name : List.of("first", "second")) {
+            ClusterRestore.from(saved).basePort(PortAllocator.freeRun(10)).into(home.resolve(name));
+            try (TicketCluster again = new TicketCluster(home.resolve(name)).startAll();
+                    ConcordatClient old = again.connect(shared.resolve("c/client.toml"))) {
+                assertThat(TicketCluster.add(old.group("main"), 1)).isEqualTo(8);
+                assertThat(again.fence("a")).isGreaterThan(fence);
+                assertThat(again.ticket()).isGreaterThan(ticket);
+                fence = again.fence("b");
+                ticket = again.ticket();
+            }
+        }
+    }
+
+    @Test
+    void aRestoredClusterMayHaveAnotherProtocolAndCanChangeAndBeSavedAgain() throws Exception {
+        Path file = home.resolve("changed.backup");
+        ClusterRestore.from(saved)
+                .nodes(4)
+                .set("protocol", "pbft")
+                .basePort(PortAllocator.freeRun(40))
+                .into(home.resolve("four"));
+        try (TicketCluster four = new TicketCluster(home.resolve("four")).startAll();
+                ConcordatAdmin admin = four.admin()) {
+            assertThat(four.add(0)).isEqualTo(7);
+            admin.addGroup("more", List.of("counter"));
+            TicketCluster.add(four.client().group("more"), 3);
+            assertThat(admin.backup(file).epoch()).isEqualTo(2);
+        }
+        ClusterRestore.from(file).nodes(1).set("protocol", "raft").into(home.resolve("one"));
+        try (TicketCluster one = new TicketCluster(home.resolve("one")).startAll()) {
+            assertThat(one.add(0)).isEqualTo(7);
+            assertThat(TicketCluster.add(one.client().group("more"), 0)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void aClientOfTheOldClusterIsRefusedWithAReason() throws Exception {
+        ClusterRestore.from(saved).into(home.resolve("again"));
+        try (TicketCluster again = new TicketCluster(home.resolve("again")).startAll();
+                ConcordatClient old = ConcordatClient.connect(shared.resolve("c/client.toml"))) {
+            assertThat(old.group("tickets").submit(Bytes.EMPTY).get(60, SECONDS))
+                    .isInstanceOfSatisfying(Outcome.Refused.class, refused -> assertThat(refused.code())
+                            .isIn("WRONG_IDENTITY", "WRONG_CLUSTER"));
+            assertThat(again.issued()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void theDataOfAnOldMemberIsRefused() throws Exception {
+        ClusterRestore.from(saved).into(home.resolve("again"));
+        TicketCluster again = new TicketCluster(home.resolve("again"));
+        Files.copy(
+                shared.resolve("c/node-1/data/IDENTITY"),
+                again.home(1).resolve("data/IDENTITY"),
+                StandardCopyOption.REPLACE_EXISTING);
+        assertThatThrownBy(again::startAll).isInstanceOfSatisfying(StartRefused.class, e -> assertThat(e.code())
+                .isEqualTo(ErrorCode.WRONG_CLUSTER));
+    }
+
+    @Test
+    void aChangedOrTruncatedBackupIsRefusedBeforeAnythingIsWritten() throws Exception {
+        byte[] whole = Files.readAllBytes(saved);
+        for (int at = 0;
+                at < whole.length;
+                at = at < 40 ? at + 9 : Math.min(at * 3, at + (whole.length - at + 1) / 2)) {
+            byte[] changed = whole.clone();
+            changed[at] ^= 1;
+            assertDamaged(changed);
+            assertDamaged(Arrays.copyOf(whole, at));
+            at = whole.length - at > 16 && whole.length - at < 100_000 ? whole.length - 16 : at;
+        }
+        assertDamaged(Arrays.copyOf(whole, whole.length + 1));
+    }
+
+    @Test
+    void aChunkThatDiffersFromItsManifestIsRefusedAlsoUnderAValidChecksum() throws Exception {
+        byte[] changed = Files.readAllBytes(saved);
+        int end = changed.length - Hash.LENGTH;
+        changed[end - 1] ^= 1;
+        Hash.of(Bytes.wrap(changed, 0, end)).bytes().copyTo(changed, end);
+        assertDamaged(changed);
+    }
+
+    private void assertDamaged(byte[] content) throws IOException {
+        Path file = Files.write(home.resolve("damaged"), content);
+        assertThatThrownBy(() -> ClusterRestore.from(file).into(home.resolve("again")))
+                .isInstanceOfSatisfying(
+                        ConfigRefused.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.VERIFICATION_FAILED));
+        assertThat(home.resolve("again")).doesNotExist();
+    }
+
+    @Test
+    void wrongOptionsAndAWrongClockAreRefusedBeforeAnythingIsWritten() {
+        Map<String, ClusterRestore> wrong = Map.of(
+                "could repeat", ClusterRestore.from(saved).clock(Clock.offset(Clock.systemUTC(), Duration.ofDays(-1))),
+                "jvm.heap", ClusterRestore.from(saved).set("jvm.heep", "1GiB"),
+                "cannot be set", ClusterRestore.from(saved).set("services", "counter"),
+                "no protocol", ClusterRestore.from(saved).set("protocol", "paxos"),
+                "0 nodes", ClusterRestore.from(saved).nodes(0));
+        wrong.forEach((message, restore) -> {
+            assertThatThrownBy(() -> restore.into(home.resolve("again")))
+                    .isInstanceOfSatisfying(ConfigRefused.class, e -> assertThat(e.asIllegalArgument())
+                            .hasMessageContaining(message));
+            assertThat(home.resolve("again")).doesNotExist();
+        });
+        assertThatThrownBy(() -> ClusterRestore.from(saved).into(shared)).hasMessageContaining("is not empty");
+    }
+
+    @Test
+    void aBackupHoldsNoPrivateKey() throws Exception {
+        String content = Files.readString(saved, StandardCharsets.ISO_8859_1);
+        for (Ed25519Key key : List.of(
+                Ed25519Key.read(shared.resolve("c/node-1/node.key")),
+                ClientFile.read(shared.resolve("c/admin.toml")).key())) {
+            assertThat(content.contains(new String(key.publicKey().toArray(), StandardCharsets.ISO_8859_1)))
+                    .isTrue();
+            assertThat(content.contains(new String(key.seed().toArray(), StandardCharsets.ISO_8859_1)))
+                    .isFalse();
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.concordat.files;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.GroupDefinition;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * An open backup. The file is a title line, parts, and the SHA-256 of all that. Each part begins with its length, u32.
+ * The first part is the {@link BackupHead}. For each of its groups there follow the id of a snapshot, its manifest, and
+ * its chunks, as nodes store them.
+ */
+public final class BackupFile implements Closeable {
+    private static final String NAME = "concordat-backup ";
+    static final Bytes TITLE = Bytes.utf8(NAME + "1\n");
+
+    private static final int BLOCK = 1 << 20;
+    private static final int MAX_MANIFEST = 4 << 20;
+
+    private final Path file;
+    private final FileChannel channel;
+    private final BackupHead head;
+    private final SortedMap<Integer, Parts> groups = new TreeMap<>();
+    private final long end;
+    private long at = TITLE.length();
+
+    private record Part(long offset, int length) {}
+
+    private record Parts(SnapshotId id, Part manifest, List<Part> chunks) {}
+
+    private BackupFile(Path file, FileChannel channel) throws IOException, MalformedException {
+        this.file = file;
+        this.channel = channel;
+        this.end = channel.size() - Hash.LENGTH;
+        checkTitle();
+        checkSum();
+        this.head = ByteReader.all(read(next(BackupHead.MAX_BYTES)), BackupHead::decode);
+        for (GroupDefinition group : head.configuration().groups()) {
+            SnapshotId id = ByteReader.all(read(next(BLOCK)), SnapshotId::decode);
+            Part manifest = next(MAX_MANIFEST);
+            List<Part> chunks = new ArrayList<>();
+            while (chunks.size() < Math.min(id.chunks(), MAX_MANIFEST / Hash.LENGTH)) {
+                chunks.add(next(SnapshotId.CHUNK_BYTES));
+            }
+            groups.put(group.id(), new Parts(id, manifest, chunks));
+        }
+        if (at != end) {
+            throw new MalformedException((end - at) + " bytes follow the last snapshot");
+        }
+    }
+
+    /** Reads the whole file once. Throws {@link ConfigRefused} unless it is a whole backup. */
+    public static BackupFile open(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw ConfigRefused.usage(file + " is a directory", "a file that `concordat backup` has written");
+        }
+        FileChannel channel = FileChannel.open(file);
+        try {
+            return new BackupFile(file, channel);
+        } catch (MalformedException e) {
+            channel.close();
+            throw damaged(file, String.valueOf(e.getMessage()));
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /** Whether the file begins like a backup, of any version. */
+    public static boolean isBackup(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return Bytes.wrap(in.readNBytes(NAME.length())).equals(Bytes.utf8(NAME));
+        }
+    }
+
+    public static ConfigRefused damaged(Path file, String why) {
+        return new ConfigRefused(
+                ErrorCode.VERIFICATION_FAILED,
+                file + " is damaged or no backup: " + why + ". Nothing was written",
+                "a whole file that `concordat backup` has written");
+    }
+
+    private void checkTitle() throws IOException, MalformedException {
+        if (end < TITLE.length()) {
+            throw new MalformedException("it has only " + channel.size() + " bytes");
+        }
+        if (!read(new Part(0, NAME.length())).equals(Bytes.utf8(NAME))) {
+            throw new MalformedException("it does not begin with '" + NAME.strip() + "'");
+        }
+    }
+
+    /** Later formats end with this checksum too, so damage is not taken for a later format. */
+    private void checkSum() throws IOException, MalformedException {
+        MessageDigest digest = Hash.newDigest();
+        for (long offset = 0; offset < end; offset += BLOCK) {
+            Bytes block = read(new Part(offset, (int) Math.min(BLOCK, end - offset)));
+            digest.update(block.backingArray(), block.backingOffset(), block.length());
+        }
+        if (!Bytes.wrap(digest.digest()).equals(read(new Part(end, Hash.LENGTH)))) {
+            throw new MalformedException(
+                    "its " + channel.size() + " bytes do not match their checksum, so it was changed or cut short");
+        }
+        if (!read(new Part(0, TITLE.length())).equals(TITLE)) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_VERSION,
+                    file + " was written by a later release. Nothing was written",
+                    "the release that wrote it");
+        }
+    }
+
+    private Part next(int most) throws IOException, MalformedException {
+        int length = new ByteReader(read(new Part(at, 4))).u32();
+        Part part = new Part(at + 4, length);
+        if (length < 1 || length > most || part.offset() + length > end) {
+            throw new MalformedException("a part of " + Integer.toUnsignedString(length) + " bytes at offset " + at);
+        }
+        at = part.offset() + length;
+        return part;
+    }
+
+    private Bytes read(Part part) throws IOException {
+        ByteBuffer content = ByteBuffer.allocate(part.length());
+        while (content.hasRemaining()) {
+            if (channel.read(content, part.offset() + content.position()) < 0) {
+                throw damaged(file, "it became shorter while it was read");
+            }
+        }
+        return Bytes.wrap(content.array());
+    }
+
+    public BackupHead head() {
+        return head;
+    }
+
+    public SnapshotId snapshot(int group) {
+        return parts(group).id();
+    }
+
+    public Bytes manifest(int group) throws IOException {
+        return read(parts(group).manifest());
+    }
+
+    /** {@code number} is less than {@link SnapshotId#chunks}. */
+    public Bytes chunk(int group, int number) throws IOException {
+        return read(parts(group).chunks().get(number));
+    }
+
+    private Parts parts(int group) {
+        return Objects.requireNonNull(groups.get(group), "no such group");
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

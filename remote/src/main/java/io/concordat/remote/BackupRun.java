@@ -1,0 +1,78 @@
+package io.concordat.remote;
+
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.client.Administration;
+import io.concordat.client.ClientException;
+import io.concordat.client.ClientShutdown;
+import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.Durations;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.BackupHead;
+import io.concordat.files.BackupWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Takes a backup, one group after the other. Blocks. */
+record BackupRun(ClientResources resources, Supplier<Configuration> configuration, Duration timeout) {
+    private static final int ATTEMPTS = 3;
+    private static final long PAUSE_NANOS = 200_000_000;
+
+    /** Begins again if the cluster has changed meanwhile, or if no node serves a snapshot any more. */
+    Backup write(Path file) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try (BackupWriter out = new BackupWriter(file)) {
+                Configuration present = present();
+                SortedMap<String, Long> indexes = write(present, out);
+                return new Backup(file, out.finish(), present.epoch(), indexes);
+            } catch (ClientException e) {
+                if (e.code() != ErrorCode.NOT_READY || attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Nodes that are starting or busy may miss the first question. */
+    private Configuration present() {
+        long deadline = System.nanoTime() + Durations.nanos(timeout);
+        while (true) {
+            try {
+                return configuration.get();
+            } catch (ClientException e) {
+                if (e.code() != ErrorCode.NO_QUORUM || System.nanoTime() - deadline >= 0) {
+                    throw e;
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
+    }
+
+    private SortedMap<String, Long> write(Configuration present, BackupWriter out) throws IOException {
+        SortedMap<String, Long> indexes = new TreeMap<>();
+        for (GroupDefinition group : present.groups()) {
+            ClusterClient client = resources.newClient(group.id(), resources.newConnections(), resources.callbacks());
+            try {
+                EpochHistory history = client.history();
+                CommonSnapshot.requireEpoch(history, present);
+                if (indexes.isEmpty()) {
+                    out.head(new BackupHead(history, present, Instant.now()));
+                }
+                CommonSnapshot.Found found = new CommonSnapshot(client, present, group, timeout).find();
+                new SnapshotDownload(Administration.through(client), group, found, timeout).copyTo(out);
+                indexes.put(group.name(), found.id().index());
+            } finally {
+                ClientShutdown.closeAll(List.of(client));
+            }
+        }
+        return indexes;
+    }
+}

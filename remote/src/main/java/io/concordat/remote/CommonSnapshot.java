@@ -1,0 +1,189 @@
+package io.concordat.remote;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.StoredSnapshots;
+import io.concordat.client.Administration;
+import io.concordat.client.ClientException;
+import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.Durations;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the voters of one group write snapshots, until so many have the same one that a correct voter is among them.
+ *
+ * <p>It must not be an old one. So a session is opened first, and a voter's snapshots count only from an index at which
+ * that voter has seen the session. Blocks, but never for a single voter.
+ */
+final class CommonSnapshot {
+    private static final long POLL_NANOS = 20_000_000;
+    private static final long ROUND_NANOS = 250_000_000;
+
+    private final ClusterClient client;
+    private final Administration nodes;
+    private final Configuration configuration;
+    private final GroupDefinition group;
+    private final Duration timeout;
+    private final List<Voter> voters;
+    private long nextRound = System.nanoTime();
+
+    /** {@code sources}: the nodes that claim to have it. */
+    record Found(SnapshotId id, List<Integer> sources) {}
+
+    private static final class Voter {
+        final int node;
+
+        @Nullable
+        CompletableFuture<Bytes> asked;
+
+        long sessionIndex;
+        int rounds;
+        List<SnapshotId> offers = List.of();
+        String state = "it has not answered";
+
+        Voter(int node) {
+            this.node = node;
+        }
+    }
+
+    CommonSnapshot(ClusterClient client, Configuration configuration, GroupDefinition group, Duration timeout) {
+        this.client = client;
+        this.nodes = Administration.through(client);
+        this.configuration = configuration;
+        this.group = group;
+        this.timeout = timeout;
+        this.voters = configuration.roster().voters().stream()
+                .map(voter -> new Voter(voter.node()))
+                .toList();
+    }
+
+    static void requireEpoch(EpochHistory history, Configuration configuration) {
+        if (history.epoch() != configuration.epoch()) {
+            throw new ClientException(ErrorCode.NOT_READY, "the cluster has changed during the backup");
+        }
+    }
+
+    Found find() {
+        long deadline = System.nanoTime() + Durations.nanos(timeout);
+        Bytes question = new ByteWriter(20).u32(group.id()).raw(openSession()).toBytes();
+        while (true) {
+            voters.forEach(this::collect);
+            Found found = common();
+            if (found != null) {
+                return found;
+            }
+            requireEpoch(client.history(), configuration);
+            if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
+                throw failure();
+            }
+            ask(question);
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private Bytes openSession() {
+        try {
+            return Blocking.await(client.openSession(Duration.ofMinutes(1), timeout))
+                    .id();
+        } catch (ClientException e) {
+            // No backup was written, so the outcome is known.
+            throw e.code() == ErrorCode.TIMEOUT
+                    ? new ClientException(ErrorCode.NO_QUORUM, "group " + group.name() + ": " + e.getMessage())
+                    : e;
+        }
+    }
+
+    private void collect(Voter voter) {
+        CompletableFuture<Bytes> asked = voter.asked;
+        if (asked == null || !asked.isDone()) {
+            return;
+        }
+        voter.asked = null;
+        try {
+            StoredSnapshots stored = ByteReader.all(Blocking.await(asked), StoredSnapshots::decode);
+            if (voter.sessionIndex <= 0) {
+                voter.sessionIndex = stored.sessionIndex();
+            }
+            voter.offers = stored.snapshots().stream()
+                    .filter(each -> each.epoch() == configuration.epoch())
+                    .map(StoredSnapshots.Stored::id)
+                    .filter(id -> voter.sessionIndex > 0 && id.index() >= voter.sessionIndex)
+                    .toList();
+            voter.state = voter.sessionIndex <= 0
+                    ? "it has not caught up"
+                    : "it has new snapshots at "
+                            + voter.offers.stream().map(SnapshotId::index).toList();
+        } catch (ClientException | MalformedException e) {
+            voter.state = String.valueOf(e.getMessage());
+        }
+    }
+
+    private @Nullable Found common() {
+        return voters.stream()
+                .flatMap(voter -> voter.offers.stream())
+                .map(id -> new Found(
+                        id,
+                        voters.stream()
+                                .filter(voter -> voter.offers.contains(id))
+                                .map(voter -> voter.node)
+                                .toList()))
+                .filter(found ->
+                        found.sources().size() >= configuration.roster().oneCorrect())
+                .max(Comparator.comparingLong(found -> found.id().index()))
+                .orElse(null);
+    }
+
+    /** Under PBFT a voter writes its next checkpoint. A quorum is asked at once, so that they choose the same. */
+    private void ask(Bytes question) {
+        List<Voter> ready = new ArrayList<>();
+        for (Voter voter : voters) {
+            if (voter.asked == null && voter.sessionIndex <= 0) {
+                voter.asked = list(voter, question);
+            } else if (voter.asked == null) {
+                ready.add(voter);
+            }
+        }
+        Roster roster = configuration.roster();
+        boolean due = roster.byzantine()
+                ? ready.size() >= roster.quorum()
+                : !ready.isEmpty() && voters.stream().noneMatch(voter -> voter.rounds > 0 && voter.asked != null);
+        if (due && System.nanoTime() - nextRound >= 0) {
+            nextRound = System.nanoTime() + ROUND_NANOS;
+            ready.sort(Comparator.comparingInt(voter -> voter.rounds));
+            for (Voter voter : roster.byzantine() ? ready : ready.subList(0, 1)) {
+                voter.rounds++;
+                voter.asked = nodes.saveSnapshot(voter.node, timeout).thenCompose(index -> list(voter, question));
+            }
+        }
+    }
+
+    private CompletableFuture<Bytes> list(Voter voter, Bytes question) {
+        return nodes.operation(voter.node, NodeOperations.SNAPSHOTS, question, timeout);
+    }
+
+    private ClientException failure() {
+        return new ClientException(
+                ErrorCode.SNAPSHOT_REFUSED,
+                "group " + group.name() + ": a backup needs an equal, new snapshot at "
+                        + configuration.roster().oneCorrect() + " of the voters"
+                        + voters.stream()
+                                .map(voter -> "; node " + voter.node + ": " + voter.state)
+                                .collect(Collectors.joining()));
+    }
+}
