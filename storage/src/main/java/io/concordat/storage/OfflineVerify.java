@@ -159,7 +159,9 @@ public final class OfflineVerify {
         }
         try (ReadOnlyDisk disk = ReadOnlyDisk.open(directory)) {
             disk.verifyTables();
-            for (int group : groupNumbers(disk.store())) {
+            TreeSet<Integer> numbers = groupNumbers(disk.store());
+            numbers.addAll(LogAudit.groups(disk, terms));
+            for (int group : numbers) {
                 LogAudit.Report report = LogAudit.audit(disk, identity.cluster(), identity.node(), group, terms);
                 if (identity.fresh() && report.boots() == 0) {
                     continue; // the first start was interrupted, and the next one begins again

@@ -3,18 +3,28 @@ package io.concordat.cli.proof;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.BackupFile;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
+import io.concordat.node.ClusterRestore;
 import io.concordat.node.Json;
+import io.concordat.remote.Backup;
 import io.concordat.remote.Protocols;
+import io.concordat.storage.DurableFiles;
 import io.concordat.storage.OfflineVerify;
 import io.concordat.storage.OfflineVerify.Mismatch;
 import io.concordat.storage.OfflineVerify.Verification;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +36,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = "Check a stopped node's directory, or a copy of it, byte by byte and, where members sign what"
-                + " they agree on, signature by signature; or check a receipt or exported evidence. Needs no node,"
-                + " only keys.",
+                + " they agree on, signature by signature; or check a backup, a receipt or exported evidence."
+                + " Needs no node, only keys.",
         footer = {
             "",
             "Examples:",
@@ -35,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "  concordat verify receipt.json --keys my/cluster.toml"
         })
 public final class VerifyCommand extends ResultCommand {
-    @Parameters(paramLabel = "DIR/node-I|FILE", description = "A node's directory, or a file of proofs.")
+    @Parameters(paramLabel = "DIR/node-I|FILE", description = "A node's directory, a backup, or a file of proofs.")
     private Path home = Path.of("");
 
     @Option(
@@ -47,6 +57,9 @@ public final class VerifyCommand extends ResultCommand {
     @Override
     public Integer call() throws IOException {
         Path known = keys;
+        if (BackupFile.isBackup(home)) {
+            return backup();
+        }
         if (Files.isRegularFile(home)) {
             if (known == null) {
                 throw CommandFailed.usage("verify " + home + ": whose signatures count?", "--keys DIR/cluster.toml");
@@ -60,8 +73,48 @@ public final class VerifyCommand extends ResultCommand {
                 cluster.limits(),
                 cluster.genesis(),
                 Protocols.named(cluster.protocol()).proofs(),
-                new Ed25519Verifier());
-        return show(OfflineVerify.verify(home.resolve(NodeFile.DATA), terms, groups));
+                new Ed25519Verifier(),
+                new LogAudit.Epochs(cluster.history(), groups, protocol -> Protocols.named(protocol)
+                        .proofs()));
+        Verification found = OfflineVerify.verify(home.resolve(NodeFile.DATA), terms, groups);
+        List<Mismatch> all = new ArrayList<>(found.mismatches());
+        all.addAll(besideTheLogs(cluster));
+        return show(new Verification(found.sealed(), found.groups(), all, found.note()));
+    }
+
+    /** The files of a cluster that has changed. No seal covers them. */
+    private List<Mismatch> besideTheLogs(ClusterFile cluster) throws IOException {
+        List<Mismatch> found = new ArrayList<>();
+        Path data = home.resolve(NodeFile.DATA);
+        if (Files.exists(data.resolve("epoch-0")) && DurableFiles.read(data.resolve("epoch-0")) == null) {
+            found.add(new Mismatch("epoch-0", 0, "", "checksum mismatch"));
+        }
+        for (Path directory : List.of(data, home)) {
+            Path file = directory.resolve(EpochsFile.NAME);
+            String name = data.relativize(file).toString();
+            try {
+                byte[] proved =
+                        EpochsFile.text(EpochsFile.read(directory, cluster)).getBytes(StandardCharsets.US_ASCII);
+                // An operator may have copied the one outside of data with other line ends.
+                int offset = directory.equals(data) && Files.exists(file)
+                        ? Arrays.mismatch(proved, Files.readAllBytes(file))
+                        : -1;
+                if (offset >= 0) {
+                    found.add(new Mismatch(name, offset, "", "it is not what its certificates prove"));
+                }
+            } catch (ConfigRefused e) {
+                found.add(new Mismatch(name, 0, "", String.valueOf(e.getMessage())));
+            }
+        }
+        return found;
+    }
+
+    private int backup() throws IOException {
+        Backup whole = ClusterRestore.from(home).verify();
+        output.facts(
+                "ok",
+                Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes()));
+        return 0;
     }
 
     private int proofs(List<Map<String, Object>> found) {

@@ -3,6 +3,9 @@ package io.concordat.engine.internal.log;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.crypto.Verifier;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies a group's log without changing it: for stopped nodes and copies of their directories. */
@@ -53,19 +57,128 @@ public final class LogAudit {
     public static Report audit(Disk disk, Bytes cluster, int node, int group, AuditTerms terms)
             throws StorageException {
         WatermarkSlots slots = WatermarkSlots.open(disk, new Owner(cluster, group, node));
-        Watermark watermark = slots.found();
-        long boots = slots.starts().boot();
+        Epochs epochs = terms.epochs();
+        if (epochs != null) {
+            EpochHistory deciding = deciding(disk, terms, epochs);
+            Configuration present = deciding.configuration();
+            GroupDefinition defined =
+                    present == null ? null : present.group(group).orElse(null);
+            if (defined == null && !epochs.firstGroups().contains(group) && holdsNoEntry(disk, group)) {
+                // The node has stopped while group 0 entered the epoch that adds this group.
+                return new Report(group, 0, LogTail.EMPTY, new Recovery.Intact(), null, 0);
+            }
+            EpochHistory origin = deciding.forGroup(group, defined == null ? 0 : defined.since());
+            StoredLog log = StoredLog.open(disk, node, origin, terms.verifier());
+            slots.logIsIn(log == null ? 0 : log.history().epoch());
+            if (log == null) {
+                return unbegun(group, slots);
+            }
+            if (log.history().epoch() > 0) {
+                return inLaterEpoch(log, slots, new EpochAudit(log.history(), terms, epochs.protocols()));
+            }
+        }
         LogStart start = LogContents.mark(disk.store(), group);
         Membership genesis = start == null ? LogContents.genesis(disk, group, terms.limits()) : start.membership();
         if (genesis == null) {
-            return new Report(group, 0, LogTail.EMPTY, new Recovery.StateLoss("the log has no beginning"), null, boots);
+            Recovery loss = new Recovery.StateLoss("the log has no beginning");
+            return new Report(
+                    group, 0, LogTail.EMPTY, loss, null, slots.starts().boot());
         }
         mustBeKnown(terms.members(), genesis, group);
         long epoch = start == null ? genesis.epoch() : start.genesisEpoch();
         GroupContext context = new GroupContext(cluster, group, epoch);
         LogSetup setup = new LogSetup(disk, context, genesis, node, terms.limits());
-        boots = Math.max(boots, LogOpener.storedHardState(setup).bootCounter());
-        ProofAudit proofs = proofs(setup, genesis, start, terms);
+        ProofContext members = new ProofContext(context, genesis, terms.verifier(), terms.limits());
+        ProofAudit proofs = proofs(setup, terms.proofs(), members, start);
+        if (proofs != null) {
+            proofs.records(RecordKind.OWN_MESSAGE, 0);
+            proofs.records(RecordKind.BODY, 0);
+            proofs.records(RecordKind.EVIDENCE, 0);
+            if (start != null) {
+                proofs.snapshot(start.snapshot().id());
+            }
+        }
+        return walk(setup, slots, proofs, entry -> true);
+    }
+
+    /** The groups that the log of group 0 names: none in epoch 0. */
+    public static List<Integer> groups(Disk disk, AuditTerms terms) throws StorageException {
+        Epochs epochs = terms.epochs();
+        Configuration present =
+                epochs == null ? null : deciding(disk, terms, epochs).configuration();
+        return present == null
+                ? List.of()
+                : present.groups().stream().map(GroupDefinition::id).toList();
+    }
+
+    private static EpochHistory deciding(Disk disk, AuditTerms terms, Epochs epochs) throws StorageException {
+        return Objects.requireNonNull(EpochRecords.load(disk, epochs.origin(), terms.verifier()));
+    }
+
+    private static boolean holdsNoEntry(Disk disk, int group) throws StorageException {
+        return LogContents.mark(disk.store(), group) == null
+                && LogContents.get(disk.store(), group, RecordKind.BATCH, 1) == null;
+    }
+
+    /** A group that was added, and of which the node has no state yet. */
+    private static Report unbegun(int group, WatermarkSlots slots) {
+        Watermark found = slots.found();
+        Recovery recovery = found == null || found.stateLost()
+                ? new Recovery.StateLoss("the log of the group is missing")
+                : new Recovery.Intact();
+        return new Report(
+                group, 0, LogTail.EMPTY, recovery, null, slots.starts().boot());
+    }
+
+    private static Report inLaterEpoch(StoredLog log, WatermarkSlots slots, EpochAudit epochs) throws StorageException {
+        EpochHistory history = log.history();
+        LogSetup setup = log.setup();
+        int group = history.group();
+        LogStart start = log.start();
+        if (start != null) {
+            mustHold(group, RecordKind.SNAPSHOT_MARK, 0, epochs.start(start));
+        }
+        KeyValueStore store = setup.disk().store();
+        each(
+                store,
+                group,
+                RecordKind.EVIDENCE,
+                put -> mustHold(group, RecordKind.EVIDENCE, put.key().index(), epochs.evidence(put.payload())));
+        // Those of earlier epochs prove nothing that the chain does not, but they have checksums.
+        each(store, group, RecordKind.CERTIFICATE, put -> {});
+        ProofAudit proofs = proofs(setup, epochs.rules(history.epoch()), epochs.context(history.epoch()), start);
+        if (proofs != null) {
+            proofs.records(RecordKind.OWN_MESSAGE, 0);
+            proofs.records(RecordKind.BODY, epochs.firstIndex());
+            // No checkpoint covers a base, and a learner receives none.
+            if (start != null
+                    && start.snapshot().index() >= epochs.firstIndex()
+                    && history.roster().voter(setup.self()).isPresent()) {
+                proofs.snapshot(start.snapshot().id());
+            }
+        }
+        Report report = walk(setup, slots, proofs, entry -> {
+            mustHold(group, RecordKind.BATCH, entry.index(), epochs.entry(entry));
+            return entry.index() > epochs.firstIndex();
+        });
+        if (report.tail().index() < epochs.firstIndex()) {
+            throw refuted(group, RecordKind.BATCH, epochs.firstIndex(), "the first entry of the epoch is missing");
+        }
+        return report;
+    }
+
+    private interface EntryCheck {
+        /** Returns whether the entry needs a proof of the protocol. */
+        boolean see(LogEntry entry) throws StorageException;
+    }
+
+    private static Report walk(LogSetup setup, WatermarkSlots slots, @Nullable ProofAudit proofs, EntryCheck check)
+            throws StorageException {
+        int group = setup.context().group();
+        KeyValueStore store = setup.disk().store();
+        Watermark watermark = slots.found();
+        long boots =
+                Math.max(slots.starts().boot(), LogOpener.storedHardState(setup).bootCounter());
         LogContents contents = LogContents.walk(
                 setup,
                 watermark == null ? 0 : watermark.tail().index(),
@@ -73,32 +186,40 @@ public final class LogAudit {
                     if (!entry.batch().intact()) {
                         throw refuted(group, RecordKind.BATCH, entry.index(), "a payload differs from its digest");
                     }
-                    if (proofs != null) {
+                    if (check.see(entry) && proofs != null) {
                         proofs.see(entry);
                     }
                 },
-                disk.store()::scan);
+                store::scan);
         if (proofs != null) {
             proofs.end(contents.tail);
         }
         Recovery recovery = RecoveryDecision.judge(watermark, slots.copiedWhileRunning(), contents.tail, contents.seen);
-        return new Report(group, contents.firstIndex(), contents.tail, recovery, start, boots);
+        return new Report(group, contents.firstIndex(), contents.tail, recovery, LogContents.mark(store, group), boots);
     }
 
     private static @Nullable ProofAudit proofs(
-            LogSetup setup, Membership members, @Nullable LogStart start, AuditTerms terms) throws StorageException {
-        if (!terms.proofs().certifies()) {
-            return null;
-        }
-        ProofContext proofContext = new ProofContext(setup.context(), members, terms.verifier(), terms.limits());
+            LogSetup setup, ProofRules rules, ProofContext members, @Nullable LogStart start) {
         LogTail boundary = start == null ? LogTail.EMPTY : start.boundary();
-        Audit examination = terms.proofs().examine(proofContext, setup.self(), boundary);
-        ProofAudit audit = new ProofAudit(setup.disk().store(), setup.context().group(), examination);
-        audit.ownRecords();
-        if (start != null) {
-            audit.snapshot(start.snapshot().id());
+        return rules.certifies()
+                ? new ProofAudit(
+                        setup.disk().store(), setup.context().group(), rules.examine(members, setup.self(), boundary))
+                : null;
+    }
+
+    private static void each(KeyValueStore store, int group, RecordKind kind, ProofAudit.Inspection inspection)
+            throws StorageException {
+        LogContents.scan(store, RecordFormat.key(group, kind, 0), RecordFormat.endOf(group, kind), (key, value) -> {
+            inspection.see(ChainWalk.decode(key, value, group, kind).toPut());
+            return true;
+        });
+    }
+
+    private static void mustHold(int group, RecordKind kind, long index, @Nullable String error)
+            throws StorageException {
+        if (error != null) {
+            throw refuted(group, kind, index, error);
         }
-        return audit;
     }
 
     /** A forged log may be valid for members with forged keys, so the keys must come from outside the log. */
@@ -116,14 +237,29 @@ public final class LogAudit {
      * What a log is verified against.
      *
      * @param members those the group started with; null: those that its log names
-     * @param proofs which records prove something, and how
+     * @param proofs which records of epoch 0 prove something, and how
+     * @param epochs null if the log must be in its first epoch
      */
-    public record AuditTerms(Limits limits, @Nullable Membership members, ProofRules proofs, Verifier verifier) {
+    public record AuditTerms(
+            Limits limits,
+            @Nullable Membership members,
+            ProofRules proofs,
+            Verifier verifier,
+            @Nullable Epochs epochs) {
         /** For form, checksums and chain alone. */
         public static AuditTerms of(Limits limits) {
-            return new AuditTerms(limits, null, ProofRules.NONE, (key, message, signature) -> false);
+            return new AuditTerms(limits, null, ProofRules.NONE, (key, message, signature) -> false, null);
         }
     }
+
+    /**
+     * What the certificates of later epochs must continue.
+     *
+     * @param origin group 0 in epoch 0, from outside the log
+     * @param firstGroups those of epoch 0
+     * @param protocols their proofs, by name
+     */
+    public record Epochs(EpochHistory origin, List<Integer> firstGroups, Function<String, ProofRules> protocols) {}
 
     /**
      * Verifies certificates and other signed records. Signatures take most of the time, so entries are collected, and
@@ -145,16 +281,13 @@ public final class LogAudit {
             this.examination = examination;
         }
 
-        /** The records of the member itself: its signed messages, their bodies, and evidence against others. */
-        void ownRecords() throws StorageException {
-            for (RecordKind kind : List.of(RecordKind.OWN_MESSAGE, RecordKind.BODY, RecordKind.EVIDENCE)) {
-                each(kind, 0, RecordFormat.endOf(group, kind), put -> {
-                    String error = examination.record(put);
-                    if (error != null) {
-                        throw refuted(group, kind, put.key().index(), error);
-                    }
-                });
-            }
+        /** Records of the member itself: its signed messages, their bodies, or evidence against others. */
+        void records(RecordKind kind, long from) throws StorageException {
+            each(
+                    kind,
+                    from,
+                    RecordFormat.endOf(group, kind),
+                    put -> mustHold(group, kind, put.key().index(), examination.record(put)));
         }
 
         void snapshot(SnapshotId id) throws StorageException {
