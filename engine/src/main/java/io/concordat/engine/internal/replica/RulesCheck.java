@@ -42,8 +42,9 @@ final class RulesCheck {
             EnumSet.complementOf(EnumSet.of(Bundle.Kind.KEEP_ALIVE, Bundle.Kind.QUERY));
     private static final String PROCEDURE =
             "Put the old values back and start all nodes. Then use `concordat config set`, or host"
-                    + " both versions of the machine and run `concordat upgrade`; a group of one upgrades when it starts."
-                    + " Or stop the clients, run `concordat snapshot save --all`, stop the nodes, change the values and start them again."
+                    + " both versions of the machine and run `concordat upgrade`; a group of one upgrades at its start."
+                    + " Or stop the clients, run `concordat snapshot save --all`, stop the nodes, change the values"
+                    + " and start them again."
                     + " If the others already run with the new values, empty this node's data directory instead";
 
     private final OpenedLog log;
