@@ -258,8 +258,10 @@ class ChangedDirectoryTest {
 
     /** The distinct public keys of all key files of a node; empty while one is being replaced. */
     private static List<Bytes> keys(Path home) {
-        try (Stream<Path> all = Stream.concat(Files.list(home), Files.list(home.resolve("data")))) {
-            return all.filter(file -> file.toString().endsWith(".key"))
+        try (Stream<Path> beside = Files.list(home);
+                Stream<Path> inData = Files.list(home.resolve("data"))) {
+            return Stream.concat(beside, inData)
+                    .filter(file -> file.toString().endsWith(".key"))
                     .map(ChangedDirectoryTest::key)
                     .distinct()
                     .toList();

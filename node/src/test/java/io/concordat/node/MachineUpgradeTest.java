@@ -32,8 +32,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A second version of a machine goes out member by member, while its timers run. */
 class MachineUpgradeTest {
-    private static final Supplier<StateMachine> FIRST = () -> new Ticker("1", 20);
-    private static final Supplier<StateMachine> SECOND = () -> new Ticker("2", 30);
+    private static final Supplier<StateMachine> FIRST = MachineUpgradeTest::first;
+    private static final Supplier<StateMachine> SECOND = MachineUpgradeTest::second;
+
+    private static StateMachine first() {
+        return new Ticker("1", 20);
+    }
+
+    private static StateMachine second() {
+        return new Ticker("2", 30);
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
