@@ -42,6 +42,7 @@
     <module>spring-boot-starter</module>
     <module>compatibility</module>
     <module>jepsen</module>
+    <module>etcd</module>
     <module>cli</module>
     <module>examples</module>
   </modules>
@@ -63,6 +64,9 @@
     <tomlj.version>2.1.0</tomlj.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.3</jackson.version>
+    <grpc.version>1.85.1</grpc.version>
+    <gson.version>2.13.2</gson.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
@@ -149,6 +153,11 @@
       </dependency>
       <dependency>
         <groupId>io.concordat</groupId>
+        <artifactId>concordat-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordat</groupId>
         <artifactId>concordat-records</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -170,6 +179,18 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>

@@ -94,6 +94,11 @@
       </dependency>
       <dependency>
         <groupId>io.concordat</groupId>
+        <artifactId>concordat-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordat</groupId>
         <artifactId>concordat-cli</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -54,6 +54,10 @@
       <artifactId>concordat-jepsen</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.concordat</groupId>
+      <artifactId>concordat-etcd</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

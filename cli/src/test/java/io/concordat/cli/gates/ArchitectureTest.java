@@ -186,7 +186,11 @@ class ArchitectureTest {
     private static ArchRule purity() {
         return classes()
                 .that()
-                .resideInAnyPackage("io.concordat.raft..", "io.concordat.pbft..", "io.concordat.services..state..")
+                .resideInAnyPackage(
+                        "io.concordat.raft..",
+                        "io.concordat.pbft..",
+                        "io.concordat.services..state..",
+                        "io.concordat.etcd..state..")
                 .and()
                 .resideOutsideOfPackage("..wire..")
                 .should(Purity.bePure())

@@ -28,6 +28,7 @@ final class Modules {
             "remote",
             "node",
             "jepsen",
+            "etcd",
             "cli");
     static final Map<String, Set<String>> MAY_USE = Map.ofEntries(
             Map.entry("consensus-core", Set.of()),
@@ -65,6 +66,8 @@ final class Modules {
                             "simulation",
                             "storage",
                             "remote")),
+            // Only what a user's service can use.
+            Map.entry("etcd", Set.of("consensus-core", "services")),
             Map.entry("cli", ALL),
             Map.entry("records", Set.of("consensus-core")));
     private static final Pattern LOCATION = Pattern.compile("/([^/]+)/target/");

@@ -1,0 +1,43 @@
+package io.concordat.etcd;
+
+import io.concordat.api.ServiceFront;
+import io.concordat.api.ServiceProvider;
+import io.concordat.api.StateMachine;
+import io.concordat.config.Limits;
+import io.concordat.error.StartRefused;
+import io.concordat.etcd.internal.RunningEndpoint;
+import io.concordat.etcd.internal.calls.AppliedViews;
+import io.concordat.etcd.internal.state.EtcdStore;
+import java.util.Optional;
+
+/** The service {@code etcd}. A node whose group mounts it serves etcd's clients on its base port + 3. */
+public final class EtcdProvider implements ServiceProvider {
+    @Override
+    public String name() {
+        return EtcdStore.NAME;
+    }
+
+    @Override
+    public StateMachine create(Limits limits) {
+        return new EtcdStore();
+    }
+
+    @Override
+    public Optional<ServiceFront> front() {
+        return Optional.of(new Front());
+    }
+
+    private static final class Front implements ServiceFront {
+        private final AppliedViews views = new AppliedViews();
+
+        @Override
+        public void attach(StateMachine machine) {
+            ((EtcdStore) machine).publishTo(views::publish);
+        }
+
+        @Override
+        public AutoCloseable start(Context context) throws StartRefused {
+            return RunningEndpoint.start(context, views, true);
+        }
+    }
+}

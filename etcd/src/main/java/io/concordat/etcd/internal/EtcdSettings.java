@@ -1,0 +1,187 @@
+package io.concordat.etcd.internal;
+
+import io.concordat.api.ServiceFront;
+import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.etcd.internal.wire.Maintenance.Member;
+import io.concordat.etcd.internal.wire.Store.Rules;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.File;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the settings of the endpoint. {@code concordat config docs} describes them. */
+final class EtcdSettings {
+    private static final int AFTER_BASE_PORT = 3;
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+)):(\\d{1,5})");
+    private static final Pattern ADVERTISED = Pattern.compile("(\\d{1,9})=(https?://[^\\s/]+)/?");
+
+    private final ServiceFront.Context context;
+
+    EtcdSettings(ServiceFront.Context context) {
+        this.context = context;
+    }
+
+    private static StartRefused refused(String message, @Nullable Throwable cause) {
+        return new StartRefused(ErrorCode.USAGE, message, cause);
+    }
+
+    /** Throws for any setting that cannot be used. */
+    void check() throws StartRefused {
+        try {
+            Rules unused = rules();
+            long unusedInterval = progressNanos();
+        } catch (IllegalArgumentException e) {
+            throw refused(String.valueOf(e.getMessage()), e);
+        }
+        for (String entry : advertised()) {
+            if (!ADVERTISED.matcher(entry).matches()) {
+                throw refused(
+                        "etcd.advertise has '" + entry + "'; expected NODE=URL, such as 1=https://a.example:2379",
+                        null);
+            }
+        }
+    }
+
+    /** The engine's limits refuse deletes too, which add to the history. So the quota stays an eighth below them. */
+    Rules rules() {
+        Settings settings = context.settings();
+        long state = Math.min(
+                settings.bytes("limits.state-bytes", "256MiB"),
+                settings.bytes("limits.state-bytes-per-client", "128MiB"));
+        return Rules.newBuilder()
+                .setQuotaBytes(Math.min(settings.bytes("etcd.quota", "128MiB"), state / 8 * 7))
+                .setRetentionNanos(settings.durationNanos("etcd.retention", "3600s"))
+                .setRetentionRevisions(settings.number("etcd.retention-revisions", 100_000, 1, 1_000_000_000))
+                .build();
+    }
+
+    long progressNanos() {
+        return Math.max(1_000_000, context.settings().durationNanos("etcd.progress-interval", "600s"));
+    }
+
+    InetSocketAddress address() throws StartRefused {
+        InetSocketAddress own =
+                Objects.requireNonNull(context.members().get(context.node().id()));
+        Settings settings = context.settings();
+        String listen = settings.text("etcd.listen", settings.text("listen", own.getHostString()))
+                .strip();
+        Matcher withPort = HOST_AND_PORT.matcher(listen);
+        boolean hasPort = withPort.matches();
+        String host = hasPort ? Objects.requireNonNullElse(withPort.group(1), withPort.group(2)) : listen;
+        try {
+            int port = hasPort ? Integer.parseInt(withPort.group(3)) : own.getPort() + AFTER_BASE_PORT;
+            return new InetSocketAddress(InetAddress.getByName(host), port);
+        } catch (UnknownHostException | IllegalArgumentException e) {
+            throw refused(
+                    "the etcd endpoint cannot listen on '" + listen + "': " + e.getMessage()
+                            + "; set etcd.listen to HOST or HOST:PORT",
+                    e);
+        }
+    }
+
+    /** Null for no TLS. Whoever reaches the port can read and write everything, so beyond loopback it is guarded. */
+    @Nullable
+    SslContext tls(InetSocketAddress address) throws StartRefused {
+        File certificate = file("etcd.certificate");
+        File key = file("etcd.key");
+        File authorities = file("etcd.client-ca");
+        boolean exposed = !address.getAddress().isLoopbackAddress();
+        String where = "the etcd endpoint would listen on " + address.getHostString() + ", beyond loopback, without ";
+        if (certificate == null && key == null && authorities == null) {
+            if (exposed && !context.settings().flag("etcd.plain", false)) {
+                throw refused(
+                        where
+                                + "TLS. Set etcd.certificate, etcd.key and etcd.client-ca; or etcd.listen = \"127.0.0.1\";"
+                                + " or etcd.plain = true, which lets everyone read and write",
+                        null);
+            }
+            return null;
+        } else if (certificate == null || key == null) {
+            throw refused("TLS for the etcd endpoint needs both etcd.certificate and etcd.key", null);
+        } else if (exposed && authorities == null && !context.settings().flag("etcd.any-client", false)) {
+            throw refused(
+                    where + "client certificates. Set etcd.client-ca; or etcd.any-client = true, which lets everyone"
+                            + " read and write",
+                    null);
+        }
+        try {
+            SslContextBuilder builder = SslContextBuilder.forServer(certificate, key)
+                    .sslProvider(SslProvider.JDK)
+                    // A client that offers both wants the gateway: gRPC offers only h2.
+                    .applicationProtocolConfig(new ApplicationProtocolConfig(
+                            ApplicationProtocolConfig.Protocol.ALPN,
+                            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                            "http/1.1",
+                            "h2"));
+            return (authorities == null
+                            ? builder
+                            : builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE))
+                    .build();
+        } catch (SSLException | IllegalArgumentException e) {
+            throw refused(
+                    "the TLS files of the etcd endpoint cannot be used: " + e.getMessage()
+                            + "; expected PEM files, and an unencrypted key in PKCS #8 (`openssl pkey` converts one)",
+                    e);
+        }
+    }
+
+    private @Nullable File file(String setting) throws StartRefused {
+        String name = context.settings().text(setting, "");
+        if (name.isEmpty()) {
+            return null;
+        }
+        Path file = context.directory().resolve(name);
+        if (!Files.isReadable(file) || Files.isDirectory(file)) {
+            throw refused(setting + " names " + file + ", which is no file that can be read", null);
+        }
+        return file.toFile();
+    }
+
+    private List<String> advertised() {
+        return Arrays.stream(context.settings().text("etcd.advertise", "").split(",", -1))
+                .map(String::strip)
+                .filter(entry -> !entry.isEmpty())
+                .toList();
+    }
+
+    /** Clients go to these URLs. {@code ownPort}: the one that this node has bound. */
+    List<Member> members(int ownPort) {
+        String scheme = context.settings().text("etcd.certificate", "").isEmpty() ? "http://" : "https://";
+        List<Member> members = new ArrayList<>();
+        context.members().forEach((node, base) -> {
+            String host = base.getHostString().contains(":") ? "[" + base.getHostString() + "]" : base.getHostString();
+            Member.Builder member = Member.newBuilder().setID(node).setName("node-" + node);
+            member.addPeerURLs(scheme + host + ":" + base.getPort());
+            for (String entry : advertised()) {
+                Matcher url = ADVERTISED.matcher(entry);
+                if (url.matches() && Integer.parseInt(url.group(1)) == node) {
+                    member.addClientURLs(url.group(2));
+                }
+            }
+            if (member.getClientURLsCount() == 0) {
+                member.addClientURLs(scheme + host + ":"
+                        + (node == context.node().id() ? ownPort : base.getPort() + AFTER_BASE_PORT));
+            }
+            members.add(member.build());
+        });
+        return members;
+    }
+}

@@ -1,0 +1,125 @@
+package io.concordat.etcd.internal;
+
+import io.concordat.api.Group;
+import io.concordat.api.ServiceFront;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.etcd.internal.calls.AppliedViews;
+import io.concordat.etcd.internal.calls.Backend;
+import io.concordat.etcd.internal.calls.Calls;
+import io.concordat.etcd.internal.calls.StoreLink;
+import io.concordat.etcd.internal.port.EtcdPort;
+import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.watch.WatchHub;
+import io.concordat.services.ServiceLink;
+import io.concordat.services.limiter.LimiterClient;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port, the threads and the link to the store of one node. */
+public final class RunningEndpoint implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningEndpoint.class);
+    private static final int SCAN_THREADS = 2;
+
+    private final ScheduledThreadPoolExecutor timers = threads("etcd-link", 1);
+    private final ScheduledThreadPoolExecutor watches = threads("etcd-watch", 1);
+    private final ScheduledThreadPoolExecutor scans = threads("etcd-scan", SCAN_THREADS);
+    private final AppliedViews views;
+    private @Nullable EtcdPort port;
+    private volatile int portNumber;
+
+    private RunningEndpoint(AppliedViews views) {
+        this.views = views;
+    }
+
+    /** Tasks that come after the close are dropped: the applying thread must not get an exception. */
+    private static ScheduledThreadPoolExecutor threads(String name, int count) {
+        ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(
+                count, new DefaultThreadFactory(name, true), new ThreadPoolExecutor.DiscardPolicy());
+        pool.setRemoveOnCancelPolicy(true);
+        return pool;
+    }
+
+    /** An executor would keep the exception in a future that nobody reads. */
+    private static Executor logging(Executor executor) {
+        return task -> executor.execute(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                LOG.error("A task of the etcd endpoint has failed. Please report this.", e);
+            }
+        });
+    }
+
+    /** {@code mounted}: whether the store is one of the group's services, and not its only machine. */
+    public static RunningEndpoint start(ServiceFront.Context context, AppliedViews views, boolean mounted)
+            throws StartRefused {
+        EtcdSettings settings = new EtcdSettings(context);
+        settings.check();
+        InetSocketAddress address = settings.address();
+        SslContext tls = settings.tls(address);
+        RunningEndpoint endpoint = new RunningEndpoint(views);
+        Group group = context.node().group(context.group());
+        Backend backend = new Backend(
+                context,
+                timed -> mounted ? ServiceLink.of(timed).service(EtcdStore.NAME) : ServiceLink.of(timed),
+                mounted ? LimiterClient.of(group.within(Duration.ofSeconds(2))) : null,
+                settings::rules,
+                () -> settings.members(endpoint.portNumber));
+        try {
+            endpoint.open(backend, address, tls, settings.progressNanos());
+        } catch (IOException e) {
+            endpoint.close();
+            String why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
+            String where = address.getHostString() + ":" + address.getPort();
+            throw new StartRefused(ErrorCode.NOT_READY, "the etcd port " + where + " cannot be opened: " + why, e);
+        } catch (RuntimeException | Error e) {
+            endpoint.close();
+            throw e;
+        }
+        LOG.info(
+                "etcd clients are served at {}:{}, {}",
+                address.getHostString(),
+                endpoint.port(),
+                tls == null ? "without TLS" : "with TLS");
+        return endpoint;
+    }
+
+    private void open(Backend backend, InetSocketAddress address, @Nullable SslContext tls, long progressNanos)
+            throws IOException {
+        StoreLink store = new StoreLink(backend, views, timers);
+        WatchHub hub = new WatchHub(logging(watches), views::newest, store::header);
+        views.onChange(hub::advanced);
+        port = new EtcdPort(address, tls, Calls.of(backend, store, hub, logging(scans)), store);
+        portNumber = port.port();
+        Future<?> unused =
+                timers.scheduleWithFixedDelay(hub::notifyIdle, progressNanos, progressNanos, TimeUnit.NANOSECONDS);
+        store.start();
+    }
+
+    public int port() {
+        return portNumber;
+    }
+
+    @Override
+    public void close() {
+        views.onChange(() -> {});
+        if (port != null) {
+            port.close();
+        }
+        List.of(timers, watches, scans).forEach(ExecutorService::shutdownNow);
+    }
+}

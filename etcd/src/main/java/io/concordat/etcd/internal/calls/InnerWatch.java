@@ -1,0 +1,25 @@
+package io.concordat.etcd.internal.calls;
+
+import com.google.protobuf.Message;
+import io.concordat.etcd.internal.exchange.Responder;
+import io.concordat.etcd.internal.state.EtcdException;
+import io.concordat.etcd.internal.wire.Watch.WatchResponse;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The client of a watch that the front makes for itself. {@code messages} runs on the hub's thread. */
+record InnerWatch(BooleanSupplier isReady, Consumer<WatchResponse> messages) implements Responder {
+    @Override
+    public boolean ready() {
+        return isReady.getAsBoolean();
+    }
+
+    @Override
+    public void send(Message response) {
+        messages.accept((WatchResponse) response);
+    }
+
+    @Override
+    public void end(@Nullable EtcdException error) {}
+}

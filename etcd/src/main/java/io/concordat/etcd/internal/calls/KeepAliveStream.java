@@ -1,0 +1,73 @@
+package io.concordat.etcd.internal.calls;
+
+import io.concordat.etcd.internal.exchange.Receiver;
+import io.concordat.etcd.internal.exchange.Responder;
+import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.wire.Lease.LeaseGranted;
+import io.concordat.etcd.internal.wire.Lease.LeaseId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+
+/** One call of {@code LeaseKeepAlive}. Renewals run side by side, and are answered in order. */
+final class KeepAliveStream implements Receiver<LeaseId> {
+    private static final int WINDOW = 256;
+
+    private final Responder out;
+    private final LeaseCalls leases;
+    private final Runnable unguard;
+    private final Deque<CompletableFuture<LeaseGranted>> running = new ArrayDeque<>();
+    private boolean owesDemand;
+    private boolean halfClosed;
+
+    KeepAliveStream(Responder out, LeaseCalls leases, Availability availability) {
+        this.out = out;
+        this.leases = leases;
+        this.unguard = out.needsLeader() ? availability.whenLeaderless(this::noLeader) : () -> {};
+    }
+
+    private synchronized void noLeader() {
+        out.end(EtcdError.NO_LEADER.exception());
+    }
+
+    @Override
+    public void received(LeaseId lease) {
+        CompletableFuture<LeaseGranted> renewal = leases.renew(lease);
+        synchronized (this) {
+            running.add(renewal);
+            owesDemand = true;
+        }
+        writable();
+        Stages.whenDone(renewal, (result, error) -> writable());
+    }
+
+    @Override
+    public synchronized void halfClosed() {
+        halfClosed = true;
+        writable();
+    }
+
+    @Override
+    public synchronized void writable() {
+        while (!running.isEmpty() && running.getFirst().isDone()) {
+            Stages.whenDone(running.removeFirst(), (result, error) -> {
+                if (result != null) {
+                    out.send(result);
+                } else {
+                    out.end(error);
+                }
+            });
+        }
+        if (halfClosed && running.isEmpty()) {
+            out.end(null);
+        } else if (owesDemand && running.size() < WINDOW && out.ready()) {
+            owesDemand = false;
+            out.demand();
+        }
+    }
+
+    @Override
+    public void closed() {
+        unguard.run();
+    }
+}

@@ -1,0 +1,103 @@
+package io.concordat.etcd.internal.calls;
+
+import io.concordat.etcd.internal.state.Requests;
+import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.wire.Kv.CompactionRequest;
+import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
+import io.concordat.etcd.internal.wire.Kv.DeleteRangeResponse;
+import io.concordat.etcd.internal.wire.Kv.Done;
+import io.concordat.etcd.internal.wire.Kv.PutRequest;
+import io.concordat.etcd.internal.wire.Kv.PutResponse;
+import io.concordat.etcd.internal.wire.Kv.RangeRequest;
+import io.concordat.etcd.internal.wire.Kv.RangeResponse;
+import io.concordat.etcd.internal.wire.Kv.RequestOp;
+import io.concordat.etcd.internal.wire.Kv.TxnRequest;
+import io.concordat.etcd.internal.wire.Kv.TxnResponse;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Ranges, puts, deletes, transactions and compaction. */
+final class KvCalls {
+    private final StoreLink store;
+    /** For work that grows with the store. */
+    private final Executor scans;
+
+    KvCalls(StoreLink store, Executor scans) {
+        this.store = store;
+        this.scans = scans;
+    }
+
+    CompletableFuture<RangeResponse> range(RangeRequest request) {
+        Requests.check(request);
+        CompletableFuture<StoreView> source = request.getSerializable() ? store.local() : store.linearizable();
+        return then(source, !request.getRangeEnd().isEmpty(), view -> view.range(request)
+                .setHeader(store.header(view.revision()))
+                .build());
+    }
+
+    private <T> CompletableFuture<T> then(
+            CompletableFuture<StoreView> view, boolean slow, Function<StoreView, T> work) {
+        return slow ? view.thenApplyAsync(work, scans) : view.thenApply(work);
+    }
+
+    CompletableFuture<PutResponse> put(PutRequest request) {
+        Requests.check(request);
+        if (request.getPrevKv()) {
+            return alone(RequestOp.newBuilder().setRequestPut(request))
+                    .thenApply(txn -> txn.getResponses(0).getResponsePut().toBuilder()
+                            .setHeader(txn.getHeader())
+                            .build());
+        }
+        return store.write(StoreCommand.newBuilder().setPut(request)).thenApply(reply -> PutResponse.newBuilder()
+                .setHeader(store.header(reply.getRevision()))
+                .build());
+    }
+
+    CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
+        return alone(RequestOp.newBuilder().setRequestDeleteRange(request))
+                .thenApply(txn -> txn.getResponses(0).getResponseDeleteRange().toBuilder()
+                        .setHeader(txn.getHeader())
+                        .build());
+    }
+
+    private CompletableFuture<TxnResponse> alone(RequestOp.Builder operation) {
+        return txn(TxnRequest.newBuilder().addSuccess(operation).build());
+    }
+
+    CompletableFuture<TxnResponse> txn(TxnRequest request) {
+        Requests.check(request);
+        if (!Requests.any(request, op -> !op.hasRequestRange())) {
+            return read(request);
+        }
+        boolean readsHistory = Requests.any(
+                request,
+                op -> op.hasRequestRange()
+                        || op.getRequestPut().getPrevKv()
+                        || op.getRequestDeleteRange().getPrevKv());
+        boolean slow = readsHistory
+                && Requests.any(
+                        request,
+                        op -> !op.getRequestRange().getRangeEnd().isEmpty()
+                                || !op.getRequestDeleteRange().getRangeEnd().isEmpty());
+        return store.write(StoreCommand.newBuilder().setTxn(request))
+                .thenCompose(reply -> then(
+                        store.reaching(readsHistory ? reply.getIndex() : 0), slow, view -> view.answer(request, reply)
+                                .setHeader(store.header(reply.getRevision()))
+                                .build()));
+    }
+
+    private CompletableFuture<TxnResponse> read(TxnRequest request) {
+        boolean serializable = Requests.any(request, op -> true)
+                && !Requests.any(request, op -> !op.getRequestRange().getSerializable());
+        return then(serializable ? store.local() : store.linearizable(), true, view -> view.read(request)
+                .setHeader(store.header(view.revision()))
+                .build());
+    }
+
+    CompletableFuture<Done> compact(CompactionRequest request) {
+        return store.write(StoreCommand.newBuilder().setCompact(request.getRevision()))
+                .thenApply(reply -> store.done(reply.getRevision()));
+    }
+}

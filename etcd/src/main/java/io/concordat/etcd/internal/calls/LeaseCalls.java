@@ -1,0 +1,98 @@
+package io.concordat.etcd.internal.calls;
+
+import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.wire.Kv.Done;
+import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
+import io.concordat.etcd.internal.wire.Lease.LeaseGranted;
+import io.concordat.etcd.internal.wire.Lease.LeaseId;
+import io.concordat.etcd.internal.wire.Lease.LeaseLeasesResponse;
+import io.concordat.etcd.internal.wire.Lease.LeaseTimeToLiveRequest;
+import io.concordat.etcd.internal.wire.Lease.LeaseTimeToLiveResponse;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Leases. What depends on the time is a command, because only a new batch has the present cluster time. */
+final class LeaseCalls {
+    private final StoreLink store;
+    private final Executor scans;
+
+    LeaseCalls(StoreLink store, Executor scans) {
+        this.store = store;
+        this.scans = scans;
+    }
+
+    CompletableFuture<LeaseGranted> grant(LeaseGrantRequest request) {
+        long id = request.getID() != 0
+                ? request.getID()
+                : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        CompletableFuture<LeaseGranted> granted = store.write(
+                        StoreCommand.newBuilder().setGrant(request.toBuilder().setID(id)))
+                .thenApply(reply -> granted(id, reply));
+        return request.getID() != 0 ? granted : Stages.recover(granted, EtcdError.LEASE_EXISTS, () -> grant(request));
+    }
+
+    private LeaseGranted granted(long id, StoreReply reply) {
+        return LeaseGranted.newBuilder()
+                .setHeader(store.header(reply.getRevision()))
+                .setID(id)
+                .setTTL(reply.getGrantedSeconds())
+                .build();
+    }
+
+    CompletableFuture<Done> revoke(LeaseId lease) {
+        return store.write(StoreCommand.newBuilder().setRevoke(lease.getID()))
+                .thenApply(reply -> store.done(reply.getRevision()));
+    }
+
+    /** A lease that has ended gets the TTL 0. */
+    CompletableFuture<LeaseGranted> renew(LeaseId lease) {
+        return orGone(StoreCommand.newBuilder().setRenew(lease.getID()))
+                .thenApply(reply -> granted(lease.getID(), reply));
+    }
+
+    private CompletableFuture<StoreReply> orGone(StoreCommand.Builder command) {
+        return Stages.recover(store.write(command), EtcdError.LEASE_NOT_FOUND, () -> store.local()
+                .thenApply(view -> StoreReply.newBuilder()
+                        .setRevision(view.revision())
+                        .setRemainingSeconds(-1)
+                        .build()));
+    }
+
+    CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+        return orGone(StoreCommand.newBuilder().setTimeToLive(request.getID())).thenCompose(reply -> {
+            LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
+                    .setHeader(store.header(reply.getRevision()))
+                    .setID(request.getID())
+                    .setTTL(reply.getRemainingSeconds())
+                    .setGrantedTTL(reply.getGrantedSeconds());
+            if (!request.getKeys() || reply.getRemainingSeconds() < 0) {
+                return CompletableFuture.completedFuture(response.build());
+            }
+            return store.reaching(reply.getIndex())
+                    .thenApplyAsync(
+                            view -> {
+                                view.keysOf(request.getID()).forEach(key -> response.addKeys(Protobuf.string(key)));
+                                return response.build();
+                            },
+                            scans);
+        });
+    }
+
+    CompletableFuture<LeaseLeasesResponse> list() {
+        return store.linearizable()
+                .thenApplyAsync(
+                        view -> {
+                            LeaseLeasesResponse.Builder response =
+                                    LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision()));
+                            view.leases()
+                                    .forEach(lease -> response.addLeases(
+                                            LeaseId.newBuilder().setID(lease.getID())));
+                            return response.build();
+                        },
+                        scans);
+    }
+}

@@ -1,0 +1,139 @@
+package io.concordat.etcd.internal.calls;
+
+import io.concordat.api.GroupStatus;
+import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.EtcdException;
+import io.concordat.etcd.internal.state.KeyRange;
+import io.concordat.etcd.internal.state.Place;
+import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.state.StoredEvent;
+import io.concordat.etcd.internal.wire.Kv.Done;
+import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
+import io.concordat.etcd.internal.wire.Maintenance.AlarmMember;
+import io.concordat.etcd.internal.wire.Maintenance.AlarmRequest;
+import io.concordat.etcd.internal.wire.Maintenance.AlarmResponse;
+import io.concordat.etcd.internal.wire.Maintenance.AlarmType;
+import io.concordat.etcd.internal.wire.Maintenance.AuthStatusResponse;
+import io.concordat.etcd.internal.wire.Maintenance.HashRequest;
+import io.concordat.etcd.internal.wire.Maintenance.HashResponse;
+import io.concordat.etcd.internal.wire.Maintenance.MemberListResponse;
+import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
+import io.concordat.etcd.internal.wire.Maintenance.StatusResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/** Status, members, alarms and hashes. */
+public final class MaintenanceCalls {
+    /** The version of etcd whose behaviour this endpoint has. Clients choose their features by it. */
+    public static final String VERSION = "3.5.21";
+
+    /** Clients take a size of 0 for an error. */
+    private static final long EMPTY_BYTES = 4_096;
+
+    private final StoreLink store;
+    private final Backend backend;
+    private final Executor scans;
+
+    MaintenanceCalls(StoreLink store, Backend backend, Executor scans) {
+        this.store = store;
+        this.backend = backend;
+        this.scans = scans;
+    }
+
+    CompletableFuture<StatusResponse> status() {
+        return store.local().thenApply(view -> {
+            GroupStatus status = store.availability.status();
+            ResponseHeader header = store.header(view.revision());
+            StoreView.Figures figures = view.figures();
+            StatusResponse.Builder response = StatusResponse.newBuilder()
+                    .setHeader(header)
+                    .setVersion(VERSION)
+                    .setLeader(status.leader())
+                    .setRaftTerm(header.getRaftTerm())
+                    .setRaftIndex(Math.max(status.commitIndex(), view.index()))
+                    .setRaftAppliedIndex(view.index())
+                    .setDbSize(EMPTY_BYTES + figures.bytes())
+                    .setDbSizeInUse(EMPTY_BYTES + figures.bytes());
+            if (status.leader() == 0) {
+                response.addErrors(EtcdError.NO_LEADER.text());
+            }
+            if (figures.isFull()) {
+                response.addErrors("memberID:" + header.getMemberId() + " alarm:NOSPACE");
+            }
+            return response.build();
+        });
+    }
+
+    CompletableFuture<MemberListResponse> members() {
+        return store.local().thenApply(view -> MemberListResponse.newBuilder()
+                .setHeader(store.header(view.revision()))
+                .addAllMembers(backend.members().get())
+                .build());
+    }
+
+    /** The alarm follows from the size of the store. It cannot be raised, and comes back until there is room. */
+    CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
+        if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
+            throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: an alarm cannot be raised by hand");
+        }
+        return store.linearizable().thenApply(view -> {
+            ResponseHeader header = store.header(view.revision());
+            AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(header);
+            if (view.figures().isFull()) {
+                response.addAlarms(AlarmMember.newBuilder()
+                        .setMemberID(header.getMemberId())
+                        .setAlarm(AlarmType.NOSPACE));
+            }
+            return response.build();
+        });
+    }
+
+    /** There is no file to defragment. */
+    CompletableFuture<Done> defragment() {
+        return store.local().thenApply(view -> store.done(view.revision()));
+    }
+
+    /** Covers what clients can read up to the revision, so it does not depend on how far the clearing has got. */
+    CompletableFuture<HashResponse> hash(HashRequest request) {
+        return store.local()
+                .thenApplyAsync(
+                        view -> {
+                            view.checkRevision(request.getRevision());
+                            long last = request.getRevision() > 0 ? request.getRevision() : view.revision();
+                            long first = Math.max(1, view.figures().compacted());
+                            CRC32C sum = new CRC32C();
+                            Predicate<StoredEvent> add = event -> {
+                                sum.update(event.keyValue().toByteArray());
+                                return true;
+                            };
+                            view.history().scan(KeyRange.ALL, Place.after(first), add);
+                            view.history().replay(first + 1, last, add::test);
+                            return HashResponse.newBuilder()
+                                    .setHeader(store.header(view.revision()))
+                                    .setHash((int) sum.getValue())
+                                    .setCompactRevision(view.figures().compacted())
+                                    .setHashRevision(last)
+                                    .build();
+                        },
+                        scans);
+    }
+
+    /** Only an administrator of the cluster may move its leader. */
+    CompletableFuture<Done> moveLeader(MoveLeaderRequest request) {
+        if (backend.members().get().stream().noneMatch(member -> member.getID() == request.getTargetID())) {
+            throw EtcdError.BAD_TRANSFEREE.exception();
+        } else if (request.getTargetID() != store.availability.status().leader()) {
+            throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: use `concordat leader transfer`");
+        }
+        return store.local().thenApply(view -> store.done(view.revision()));
+    }
+
+    CompletableFuture<AuthStatusResponse> authStatus() {
+        return store.local().thenApply(view -> AuthStatusResponse.newBuilder()
+                .setHeader(store.header(view.revision()))
+                .setAuthRevision(1)
+                .build());
+    }
+}

@@ -1,0 +1,256 @@
+package io.concordat.etcd.internal.calls;
+
+import io.concordat.api.Group;
+import io.concordat.api.Outcome;
+import io.concordat.api.ServiceFront;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.wire.Kv.Done;
+import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
+import io.concordat.etcd.internal.wire.Store.Part;
+import io.concordat.etcd.internal.wire.Store.Rules;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
+import io.concordat.services.ServiceLink;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes to the store through the group, and reads it from this node's views. Thread-safe; nothing blocks.
+ *
+ * <p>A write may be answered before this node has applied it, which saves a follower a round trip. All later local
+ * reads and new watchers wait for it, so no client of this node can tell.
+ */
+public final class StoreLink {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreLink.class);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(7);
+    private static final long TICK_MILLIS = 50;
+    private static final long SPREAD_MILLIS = 2;
+    /** Room in a bundle for the name of the service and the fields of a part. */
+    private static final int PART_OVERHEAD = 1_024;
+
+    final Availability availability = new Availability();
+    final ScheduledExecutorService loop;
+    private final Backend backend;
+    private final AppliedViews views;
+    private final ServiceLink reads;
+    private final ServiceLink writes;
+    private final ReadRounds rounds = new ReadRounds(this::query);
+    private final long cluster;
+    private final int node;
+    private final AtomicLong answeredIndex = new AtomicLong();
+    private final AtomicInteger writing = new AtomicInteger();
+    private final AtomicBoolean spreadScheduled = new AtomicBoolean();
+    private final AtomicBoolean preparing = new AtomicBoolean();
+    private volatile @Nullable Rules storedRules;
+    private volatile boolean byzantine;
+    private volatile int partBytes;
+
+    /** {@code loop}: one thread for timers and short tasks. */
+    public StoreLink(Backend backend, AppliedViews views, ScheduledExecutorService loop) {
+        this.backend = backend;
+        this.views = views;
+        this.loop = loop;
+        ServiceFront.Context context = backend.context();
+        Group group = context.node().group(context.group());
+        this.reads = backend.link().apply(group.within(READ_TIMEOUT));
+        this.writes = backend.link().apply(group.within(WRITE_TIMEOUT));
+        long id = context.cluster().u64(0);
+        this.cluster = id == 0 ? 1 : id;
+        this.node = context.node().id();
+        readConfiguration();
+        Runnable unused = availability.whenLeaderless(rounds::abort);
+    }
+
+    /** Its timers end with the loop. */
+    public void start() {
+        every(TICK_MILLIS, this::tick);
+        every(1_000, () -> {
+            readConfiguration();
+            prepare();
+        });
+    }
+
+    private void every(long millis, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.warn("The etcd endpoint cannot read the state of its node. It tries again.", e);
+            }
+        };
+        Future<?> unused = loop.scheduleWithFixedDelay(guarded, 0, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void readConfiguration() {
+        byzantine = backend.context().protocol().equals("pbft");
+        partBytes = backend.context().limits().bundleBytes() - PART_OVERHEAD;
+    }
+
+    private void tick() {
+        long now = System.nanoTime();
+        availability.update(backend.context().node().status(backend.context().group()), now);
+        views.failOverdue(now);
+        if (!availability.hasCaughtUp()) {
+            prepare();
+        }
+    }
+
+    /** Catches up, and stores the settings. It does so once for each value, so that members cannot take turns. */
+    private void prepare() {
+        Rules wanted = backend.rules().get();
+        if (wanted.equals(storedRules)
+                || availability.status().leader() == 0
+                || !preparing.compareAndSet(false, true)) {
+            return;
+        }
+        Stages.whenDone(rounds.join(), (view, error) -> {
+            if (view == null) {
+                preparing.set(false);
+            } else if (view.figures().rules().equals(wanted)) {
+                prepared(wanted);
+            } else {
+                StoreCommand command =
+                        StoreCommand.newBuilder().setRules(wanted).build();
+                Stages.whenDone(
+                        Stages.of(() -> submit(command)), (reply, failure) -> prepared(reply == null ? null : wanted));
+            }
+        });
+    }
+
+    private void prepared(@Nullable Rules stored) {
+        storedRules = stored;
+        availability.markCaughtUp();
+        preparing.set(false);
+        loop.execute(this::tick);
+    }
+
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(cluster)
+                .setMemberId(node)
+                .setRevision(revision)
+                .setRaftTerm(availability.term() + (byzantine ? 1 : 0))
+                .build();
+    }
+
+    Done done(long revision) {
+        return Done.newBuilder().setHeader(header(revision)).build();
+    }
+
+    /** Whether this node has a leader and has caught up. */
+    public boolean serves() {
+        return availability.serves();
+    }
+
+    /** The newest view of this node, which may lack writes that were answered. */
+    public StoreView newest() {
+        return views.newest();
+    }
+
+    /** A view with all writes that any node has answered. */
+    CompletableFuture<StoreView> linearizable() {
+        return availability.whenServing().thenCompose(serving -> rounds.join());
+    }
+
+    /** A view with all writes that this node has answered. It needs no leader. */
+    CompletableFuture<StoreView> local() {
+        return availability.hasCaughtUp()
+                ? reaching(answeredIndex.get())
+                : availability.whenServing().thenCompose(serving -> reaching(answeredIndex.get()));
+    }
+
+    /** A view that contains a batch that is known to be committed. */
+    CompletableFuture<StoreView> reaching(long index) {
+        CompletableFuture<StoreView> view = views.reaching(index, loop);
+        if (!view.isDone()) {
+            spreadCommit();
+        }
+        return view;
+    }
+
+    private CompletableFuture<StoreView> query() {
+        return Stages.of(() -> reads.query(Bytes.EMPTY))
+                .thenCompose(outcome -> views.reaching(outcome.orThrow().u64(0), loop));
+    }
+
+    /** Raft's followers learn of a commit with the leader's next message. A read makes it send one to all. */
+    private void spreadCommit() {
+        if (!byzantine && availability.serves()) {
+            CompletableFuture<StoreView> unused = rounds.join();
+        }
+    }
+
+    /** Executes a command once. Fails with the error of its reply. */
+    CompletableFuture<StoreReply> write(StoreCommand.Builder command) {
+        StoreCommand built = command.build();
+        return availability.whenServing().thenCompose(serving -> submit(built));
+    }
+
+    private CompletableFuture<StoreReply> submit(StoreCommand command) {
+        Bytes encoded = Bytes.wrap(command.toByteArray());
+        int most = partBytes;
+        CompletableFuture<Outcome> sent = encoded.length() <= most ? writes.submit(encoded) : upload(encoded, most);
+        writing.incrementAndGet();
+        return sent.whenComplete((outcome, thrown) -> written()).thenApply(this::reply);
+    }
+
+    private CompletableFuture<Outcome> upload(Bytes command, int most) {
+        Part.Builder part =
+                Part.newBuilder().setUpload(ThreadLocalRandom.current().nextLong());
+        List<CompletableFuture<StoreReply>> stored = new ArrayList<>();
+        for (int from = 0; from < command.length(); from += most) {
+            Bytes content = command.slice(from, Math.min(most, command.length() - from));
+            part.setNumber(stored.size()).setContent(Protobuf.string(content));
+            stored.add(writes.submit(Protobuf.encode(StoreCommand.newBuilder().setPart(part)))
+                    .thenApply(this::reply));
+        }
+        Bytes assemble = Protobuf.encode(
+                StoreCommand.newBuilder().setAssemble(part.clearContent().setNumber(stored.size())));
+        return CompletableFuture.allOf(stored.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(all -> writes.submit(assemble));
+    }
+
+    /** Otherwise watchers at followers would get the last write of a series only with the next heartbeat. */
+    private void written() {
+        if (writing.decrementAndGet() == 0 && !byzantine && spreadScheduled.compareAndSet(false, true)) {
+            Runnable spread = () -> {
+                spreadScheduled.set(false);
+                if (writing.get() == 0) {
+                    spreadCommit();
+                }
+            };
+            Future<?> unused = loop.schedule(spread, SPREAD_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private StoreReply reply(Outcome outcome) {
+        StoreReply reply;
+        try {
+            reply = Protobuf.decode(StoreReply.parser(), outcome.orThrow());
+        } catch (MalformedException e) {
+            throw new IllegalStateException("the store's reply cannot be read", e);
+        }
+        answeredIndex.accumulateAndGet(reply.getIndex(), Math::max);
+        if (reply.getError() != 0) {
+            throw EtcdError.of(reply.getError()).exception();
+        }
+        return reply;
+    }
+}

@@ -1,0 +1,43 @@
+package io.concordat.etcd.internal.state;
+
+/** Ends a call with a gRPC status. It is an answer and no defect, so it has no stack trace. */
+public final class EtcdException extends RuntimeException {
+    public static final int UNKNOWN = 2;
+    public static final int INVALID_ARGUMENT = 3;
+    public static final int NOT_FOUND = 5;
+    public static final int UNIMPLEMENTED = 12;
+    public static final int INTERNAL = 13;
+    public static final int UNAVAILABLE = 14;
+
+    private static final long serialVersionUID = 1L;
+
+    private final int code;
+    private final int status;
+    private final String text;
+
+    /** For an error that is no {@link EtcdError}. */
+    public EtcdException(int status, String text) {
+        this(0, status, text);
+    }
+
+    EtcdException(int code, int status, String text) {
+        super(text, null, false, false);
+        this.code = code;
+        this.status = status;
+        this.text = text;
+    }
+
+    /** As {@link EtcdError#code}; 0 for other errors. */
+    public int code() {
+        return code;
+    }
+
+    /** The number of the gRPC status. */
+    public int status() {
+        return status;
+    }
+
+    public String text() {
+        return text;
+    }
+}

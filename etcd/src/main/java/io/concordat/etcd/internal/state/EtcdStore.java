@@ -1,0 +1,262 @@
+package io.concordat.etcd.internal.state;
+
+import io.concordat.api.Command;
+import io.concordat.api.Expiry;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
+import io.concordat.etcd.internal.wire.Kv.PutRequest;
+import io.concordat.etcd.internal.wire.Kv.RequestOp;
+import io.concordat.etcd.internal.wire.Kv.TxnRequest;
+import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
+import io.concordat.etcd.internal.wire.Store.Rules;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A versioned store with etcd's semantics. Commands are {@link StoreCommand}s. A query answers with the index of the
+ * state: readers then use a {@link StoreView} of their own node that has reached it.
+ *
+ * <p>Each command makes all its checks before its first write. All that commands and timers depend on is in the state,
+ * the settings too, so a log is executed alike under any configuration.
+ */
+public final class EtcdStore implements StateMachine {
+    public static final String NAME = "etcd";
+
+    private static final Bytes RULES = Bytes.utf8("m");
+    /** Until a front has stored the cluster's settings. Stored logs depend on these values. */
+    private static final Rules FIRST_RULES = Rules.newBuilder()
+            .setQuotaBytes(112 << 20)
+            .setRetentionNanos(3_600_000_000_000L)
+            .setRetentionRevisions(100_000)
+            .build();
+
+    private static final long LARGEST_RULE = 1L << 60;
+    private static final int FAST_BYTES = 16 << 10;
+
+    private Consumer<StoreView> readers = view -> {};
+    private Rules rules = FIRST_RULES;
+    private @Nullable Opened opened;
+
+    private record Opened(KeyedState state, Keyspace keyspace, Leases leases, Compaction compaction, Uploads uploads) {
+        long bytes() {
+            return keyspace.bytes() + leases.bytes() + uploads.bytes();
+        }
+    }
+
+    /** {@code listener} gets each final state, on the applying thread. Call it before {@link #open}. */
+    public EtcdStore publishTo(Consumer<StoreView> listener) {
+        readers = listener;
+        return this;
+    }
+
+    @Override
+    public void open(KeyedState state) {
+        Keyspace keyspace = new Keyspace(state);
+        opened = new Opened(
+                state, keyspace, new Leases(state, keyspace), new Compaction(state, keyspace), new Uploads(state));
+        Bytes stored = state.get(RULES);
+        rules = stored == null
+                ? FIRST_RULES
+                : Rules.newBuilder()
+                        .setQuotaBytes(stored.u64(0))
+                        .setRetentionNanos(stored.u64(8))
+                        .setRetentionRevisions(stored.u64(16))
+                        .build();
+    }
+
+    private Opened store() {
+        return Objects.requireNonNull(opened, "the store is not open");
+    }
+
+    @Override
+    public Bytes apply(Command command) {
+        StoreReply.Builder reply = StoreReply.newBuilder();
+        try {
+            StoreCommand request = Protobuf.decode(StoreCommand.parser(), command.bytes());
+            if (request.hasAssemble()) {
+                Bytes whole = store().uploads.take(command.clientKey(), request.getAssemble());
+                request = Protobuf.decode(StoreCommand.parser(), whole);
+            }
+            execute(request, command, reply);
+        } catch (MalformedException e) {
+            reply.setError(EtcdError.MALFORMED.code());
+        } catch (EtcdException e) {
+            reply.setError(e.code());
+        }
+        return Protobuf.encode(
+                reply.setIndex(command.index()).setRevision(store().keyspace.revision()));
+    }
+
+    private void execute(StoreCommand request, Command command, StoreReply.Builder reply) {
+        Opened store = store();
+        long now = command.clusterNanos();
+        switch (request.getKindCase()) {
+            case PUT -> put(request.getPut(), now);
+            case TXN -> txn(request.getTxn(), now, reply);
+            case COMPACT -> store.compaction.compact(request.getCompact(), now);
+            case GRANT -> {
+                requireRoom(StoredEvent.OVERHEAD);
+                LeaseGrantRequest grant = request.getGrant();
+                describe(store.leases.grant(grant.getID(), grant.getTTL(), now), now, reply);
+            }
+            case REVOKE -> store.leases.revoke(request.getRevoke(), now);
+            case RENEW -> describe(store.leases.renew(request.getRenew(), now), now, reply);
+            case TIME_TO_LIVE -> describe(store.leases.get(request.getTimeToLive()), now, reply);
+            case RULES -> adopt(request.getRules());
+            case PART -> {
+                requireRoom(StoredEvent.cost(0, request.getPart().getContent().size()));
+                store.uploads.add(command.clientKey(), request.getPart(), now);
+            }
+            case ASSEMBLE, KIND_NOT_SET -> throw EtcdError.MALFORMED.exception();
+        }
+    }
+
+    private static void describe(Leases.Term lease, long now, StoreReply.Builder reply) {
+        reply.setGrantedSeconds(lease.seconds()).setRemainingSeconds(lease.remainingSeconds(now));
+    }
+
+    private void put(PutRequest put, long now) {
+        Requests.check(put);
+        requireLease(put);
+        requireRoom(costOf(put));
+        store().keyspace.put(put, now);
+        store().keyspace.commit();
+    }
+
+    private void txn(TxnRequest txn, long now, StoreReply.Builder reply) {
+        Requests.check(txn);
+        Keyspace keyspace = store().keyspace;
+        TxnPath path = TxnPath.of(txn, keyspace.history(), keyspace.revision());
+        long cost = 0;
+        for (RequestOp op : path.operations()) {
+            if (op.hasRequestPut()) {
+                cost += costOf(op.getRequestPut());
+                requireLease(op.getRequestPut());
+            }
+        }
+        path.checkRanges(store().compaction.compacted(), keyspace.revision());
+        requireRoom(cost);
+        reply.addAllBranches(path.branches());
+        for (RequestOp op : path.operations()) {
+            if (op.hasRequestPut()) {
+                keyspace.put(op.getRequestPut(), now);
+                reply.addWrites(1);
+            } else if (op.hasRequestDeleteRange()) {
+                DeleteRangeRequest delete = op.getRequestDeleteRange();
+                reply.addWrites(keyspace.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()), now));
+            }
+        }
+        keyspace.commit();
+    }
+
+    private void requireLease(PutRequest put) {
+        if (put.getLease() != 0) {
+            Leases.Term unused = store().leases.get(put.getLease());
+        }
+    }
+
+    /** Throws if the put keeps something of a key that does not exist. */
+    private long costOf(PutRequest put) {
+        if (put.getIgnoreValue() || put.getIgnoreLease()) {
+            Keyspace keyspace = store().keyspace;
+            StoredEvent old = keyspace.history().get(Protobuf.bytes(put.getKey()), keyspace.next());
+            if (old == null) {
+                throw EtcdError.KEY_NOT_FOUND.exception();
+            } else if (put.getIgnoreValue()) {
+                return old.cost();
+            }
+        }
+        return StoredEvent.cost(put.getKey().size(), put.getValue().size());
+    }
+
+    private void requireRoom(long cost) {
+        if (cost > 0 && store().bytes() + cost > rules.getQuotaBytes()) {
+            throw EtcdError.NO_SPACE.exception();
+        }
+    }
+
+    private void adopt(Rules next) {
+        ByteWriter out = new ByteWriter(24);
+        for (long value : List.of(next.getQuotaBytes(), next.getRetentionNanos(), next.getRetentionRevisions())) {
+            if (value < 0 || value > LARGEST_RULE) {
+                throw EtcdError.MALFORMED.exception();
+            }
+            out.u64(value);
+        }
+        store().state.put(RULES, out.toBytes());
+        rules = next;
+    }
+
+    @Override
+    public Bytes query(Query query) {
+        return new ByteWriter(8).u64(query.index()).toBytes();
+    }
+
+    @Override
+    public long nextDeadline() {
+        Opened store = store();
+        long first = Math.min(store.leases.nextDeadline(), store.uploads.nextDeadline());
+        return Math.min(first, store.compaction.nextDeadline(rules));
+    }
+
+    @Override
+    public void expire(Expiry due) {
+        Opened store = store();
+        store.leases.expire(due.clusterNanos());
+        store.uploads.expire(due.clusterNanos());
+        store.compaction.expire(rules, due.clusterNanos());
+    }
+
+    /** The query, and a command that is one small put or one renewal. Others may touch any number of keys. */
+    @Override
+    public boolean isFast(Bytes request) {
+        if (request.isEmpty() || request.length() > FAST_BYTES) {
+            return request.isEmpty();
+        }
+        try {
+            StoreCommand command = Protobuf.decode(StoreCommand.parser(), request);
+            return command.hasPut() || command.hasRenew();
+        } catch (MalformedException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public void settled(long index, long clusterNanos) {
+        Opened store = store();
+        Keyspace keyspace = store.keyspace;
+        StoreView.Figures figures = new StoreView.Figures(
+                keyspace.revision(),
+                store.compaction.compacted(),
+                store.compaction.whole(),
+                store.bytes(),
+                keyspace.outdatedBytes(),
+                rules);
+        readers.accept(new StoreView(index, figures, keyspace.frozen(), store.leases.byId(), keyspace.leased()));
+    }
+
+    @Override
+    public SortedMap<String, Long> metrics() {
+        Opened store = store();
+        SortedMap<String, Long> metrics = new TreeMap<>();
+        metrics.put("revision", store.keyspace.revision());
+        metrics.put("compacted", store.compaction.compacted());
+        metrics.put("bytes", store.bytes());
+        metrics.put("history-bytes", store.keyspace.outdatedBytes());
+        metrics.put("quota-bytes", rules.getQuotaBytes());
+        metrics.put("leases", store.leases.bytes() / StoredEvent.OVERHEAD);
+        return metrics;
+    }
+}

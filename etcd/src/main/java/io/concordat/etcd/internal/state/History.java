@@ -1,0 +1,59 @@
+package io.concordat.etcd.internal.state;
+
+import io.concordat.api.View;
+import io.concordat.bytes.Bytes;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads events by revision, from the state, and by key, through an index. As thread-safe as its state. */
+public final class History {
+    private final View state;
+    private final Tree<Versions> index;
+
+    History(View state, Tree<Versions> index) {
+        this.state = state;
+        this.index = index;
+    }
+
+    /** Null after the last part of a revision, and for what was cleared. */
+    @Nullable
+    StoredEvent event(Place place) {
+        Bytes encoded = state.get(place.stateKey());
+        return encoded == null ? null : new StoredEvent(place.revision(), encoded);
+    }
+
+    /** Visits the events of the revisions {@code first} to {@code last}, in order. */
+    public void replay(long first, long last, Consumer<StoredEvent> visitor) {
+        for (long revision = first; revision <= last; revision++) {
+            StoredEvent event;
+            for (int part = 0; (event = event(new Place(revision, part))) != null; part++) {
+                visitor.accept(event);
+            }
+        }
+    }
+
+    StoredEvent existing(Place place) {
+        return Objects.requireNonNull(event(place), "the index names an event that is not stored");
+    }
+
+    /** The put that is in force just before {@code limit}. */
+    public @Nullable StoredEvent get(Bytes key, Place limit) {
+        Versions versions = index.get(key);
+        Place place = versions == null ? null : versions.before(limit);
+        return place == null ? null : existing(place);
+    }
+
+    /** Visits the puts that are in force just before {@code limit}, by key. Returns false when the visitor does. */
+    public boolean scan(KeyRange range, Place limit, Predicate<StoredEvent> visitor) {
+        return scanPlaces(range, limit, place -> visitor.test(existing(place)));
+    }
+
+    boolean scanPlaces(KeyRange range, Place limit, Predicate<Place> visitor) {
+        return index.scan(range, (key, versions) -> {
+            Place place = versions.before(limit);
+            return place == null || visitor.test(place);
+        });
+    }
+}

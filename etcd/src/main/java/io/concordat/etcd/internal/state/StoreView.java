@@ -1,0 +1,103 @@
+package io.concordat.etcd.internal.state;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.etcd.internal.wire.Kv.RangeRequest;
+import io.concordat.etcd.internal.wire.Kv.RangeResponse;
+import io.concordat.etcd.internal.wire.Kv.TxnRequest;
+import io.concordat.etcd.internal.wire.Kv.TxnResponse;
+import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
+import io.concordat.etcd.internal.wire.Store.Rules;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The store after one batch. Immutable and thread-safe. Responses from here lack their outer header. */
+public final class StoreView {
+    private final long index;
+    private final Figures figures;
+    private final History history;
+    private final Tree<Leases.Term> leases;
+    private final Tree<Boolean> leased;
+
+    /**
+     * Where the store stands.
+     *
+     * @param compacted clients can read from this revision on; -1 before the first compaction
+     * @param whole the history is still there from this revision on, which is at most {@code compacted}
+     * @param bytes heap by estimate, as the quota counts it
+     * @param outdatedBytes the part of it that a compaction can free
+     */
+    public record Figures(long revision, long compacted, long whole, long bytes, long outdatedBytes, Rules rules) {
+        /** Whether not even a small put has room. */
+        public boolean isFull() {
+            return bytes + 4 * StoredEvent.OVERHEAD > rules.getQuotaBytes();
+        }
+    }
+
+    StoreView(long index, Figures figures, History history, Tree<Leases.Term> leases, Tree<Boolean> leased) {
+        this.index = index;
+        this.figures = figures;
+        this.history = history;
+        this.leases = leases;
+        this.leased = leased;
+    }
+
+    public long index() {
+        return index;
+    }
+
+    public long revision() {
+        return figures.revision();
+    }
+
+    public Figures figures() {
+        return figures;
+    }
+
+    public History history() {
+        return history;
+    }
+
+    /** Throws unless clients can read at this revision. */
+    public void checkRevision(long revision) {
+        Ranges.checkRevision(revision, figures.compacted(), revision());
+    }
+
+    public RangeResponse.Builder range(RangeRequest request) {
+        checkRevision(request.getRevision());
+        return Ranges.answer(request, history, Place.after(revision()));
+    }
+
+    /** Executes a transaction that has no put and no delete. */
+    public TxnResponse.Builder read(TxnRequest txn) {
+        TxnPath path = TxnPath.of(txn, history, revision());
+        path.checkRanges(figures.compacted(), revision());
+        return answer(
+                txn,
+                StoreReply.newBuilder()
+                        .setRevision(revision())
+                        .addAllBranches(path.branches())
+                        .build());
+    }
+
+    /** The response to an executed transaction. If it has ranges or asks for old values, this view must contain it. */
+    public TxnResponse.Builder answer(TxnRequest txn, StoreReply reply) {
+        return new TxnAnswer(reply, history, figures.whole()).answer(txn);
+    }
+
+    /** Each lease with the seconds that were granted. */
+    public List<LeaseGrantRequest> leases() {
+        List<LeaseGrantRequest> all = new ArrayList<>();
+        leases.scan(
+                KeyRange.ALL,
+                (key, term) -> all.add(LeaseGrantRequest.newBuilder()
+                        .setID(term.id())
+                        .setTTL(term.seconds())
+                        .build()));
+        return all;
+    }
+
+    public List<Bytes> keysOf(long lease) {
+        return Leases.keys(leased, lease);
+    }
+}

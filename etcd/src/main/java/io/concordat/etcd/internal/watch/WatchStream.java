@@ -1,0 +1,114 @@
+package io.concordat.etcd.internal.watch;
+
+import io.concordat.etcd.internal.exchange.Responder;
+import io.concordat.etcd.internal.state.Requests;
+import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
+import io.concordat.etcd.internal.wire.Watch.Event;
+import io.concordat.etcd.internal.wire.Watch.WatchResponse;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+
+/** The watchers of one call, and the messages to its client. Confined to the hub's thread, the only one that sends. */
+final class WatchStream {
+    private static final long NO_WATCHER = -1;
+    /** Below etcd's limit of a request by more than the other fields take. */
+    private static final int FRAGMENT_BYTES = Requests.MAX_BYTES - 1_024;
+
+    final Responder out;
+    final Map<Long, Watcher> watchers = new LinkedHashMap<>();
+    final Set<Watcher> behind = new LinkedHashSet<>();
+    /** The client has asked for progress, which must reach at least this revision; 0 if it has not. */
+    long progressWanted;
+    /** A client that does not read gets no further answers to queue. */
+    boolean owesDemand;
+
+    private final LongFunction<ResponseHeader> headers;
+    private long nextId;
+
+    WatchStream(Responder out, LongFunction<ResponseHeader> headers) {
+        this.out = out;
+        this.headers = headers;
+    }
+
+    long freeId() {
+        while (watchers.containsKey(nextId)) {
+            nextId++;
+        }
+        return nextId++;
+    }
+
+    private WatchResponse.Builder message(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(headers.apply(revision)).setWatchId(id);
+    }
+
+    void created(Watcher watcher) {
+        out.send(message(watcher.id, watcher.createdAt).setCreated(true).build());
+    }
+
+    void refused(String reason, long revision) {
+        out.send(message(NO_WATCHER, revision)
+                .setCreated(true)
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build());
+    }
+
+    /** {@code compacted}: 0 if the client has asked for it. */
+    void canceled(Watcher watcher, long revision, long compacted) {
+        out.send(message(watcher.id, revision)
+                .setCanceled(true)
+                .setCompactRevision(compacted)
+                .build());
+    }
+
+    /** Returns the bytes that were sent. */
+    long events(Watcher watcher, List<Event> events, long revision) {
+        watcher.idle = false;
+        WatchResponse.Builder message = message(watcher.id, Math.max(revision, watcher.createdAt));
+        long total = 0;
+        long inMessage = 0;
+        for (Event event : events) {
+            int size = event.getSerializedSize() + 4;
+            if (watcher.takesFragments && inMessage > 0 && inMessage + size > FRAGMENT_BYTES) {
+                out.send(message.setFragment(true).build());
+                message.clearEvents();
+                inMessage = 0;
+            }
+            message.addEvents(event);
+            inMessage += size;
+            total += size;
+        }
+        out.send(message.setFragment(false).build());
+        return total;
+    }
+
+    /** Answers a request for progress if all watchers have everything up to {@code position}. */
+    void reportProgress(long position) {
+        if (progressWanted > 0
+                && position >= progressWanted
+                && behind.isEmpty()
+                && watchers.values().stream().allMatch(watcher -> hasBegun(watcher, position))) {
+            progressWanted = 0;
+            out.send(message(NO_WATCHER, position).build());
+        }
+    }
+
+    void notifyIdle(long position) {
+        for (Watcher watcher : watchers.values()) {
+            boolean current = !watcher.behind && position >= watcher.createdAt && hasBegun(watcher, position);
+            if (watcher.wantsProgress && watcher.idle && current && out.ready()) {
+                out.send(message(watcher.id, position).build());
+            }
+            watcher.idle = true;
+        }
+    }
+
+    /** Clients resume after the revision of a progress message, which must not be before the start they asked for. */
+    private static boolean hasBegun(Watcher watcher, long position) {
+        return watcher.next <= position + 1;
+    }
+}

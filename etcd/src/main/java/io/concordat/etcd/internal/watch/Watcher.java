@@ -1,0 +1,54 @@
+package io.concordat.etcd.internal.watch;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.etcd.internal.state.KeyRange;
+import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.state.StoredEvent;
+import io.concordat.etcd.internal.wire.Watch.WatchCreateRequest;
+
+/** One watch of a stream. Confined to the hub's thread. */
+final class Watcher {
+    private static final int OVERHEAD = 400;
+
+    final WatchStream stream;
+    final long id;
+    final KeyRange range;
+    final boolean wantsPrevious;
+    final boolean wantsProgress;
+    final boolean takesFragments;
+    private final boolean puts;
+    private final boolean deletes;
+    /** Of the store, when the watcher was created. */
+    final long createdAt;
+
+    final long compactedAtCreation;
+    /** It needs no event before this revision. Unless it is behind, it has also got all up to the hub's position. */
+    long next;
+
+    boolean behind;
+    boolean idle = true;
+
+    Watcher(WatchStream stream, long id, KeyRange range, WatchCreateRequest request, StoreView view) {
+        this.stream = stream;
+        this.id = id;
+        this.range = range;
+        this.wantsPrevious = request.getPrevKv();
+        this.wantsProgress = request.getProgressNotify();
+        this.takesFragments = request.getFragment();
+        this.puts = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT);
+        this.deletes = !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE);
+        this.createdAt = view.revision();
+        this.compactedAtCreation = view.figures().compacted();
+        this.next = request.getStartRevision() == 0 ? createdAt + 1 : request.getStartRevision();
+    }
+
+    /** The heap that a watcher of this range is estimated to take. */
+    static long cost(KeyRange range) {
+        Bytes to = range.to();
+        return (long) OVERHEAD + range.from().length() + (to == null ? 0 : to.length());
+    }
+
+    boolean accepts(StoredEvent event) {
+        return event.revision() >= next && (event.isDelete() ? deletes : puts);
+    }
+}
