@@ -1,0 +1,232 @@
+package io.concordat.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.error.StartRefused;
+import io.concordat.etcd.RawClient.Exchange;
+import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
+import io.concordat.etcd.internal.wire.Envoy.RateLimitResponse;
+import io.concordat.etcd.internal.wire.Kv.Empty;
+import io.concordat.etcd.internal.wire.Maintenance.HashRequest;
+import io.concordat.etcd.internal.wire.Maintenance.HashResponse;
+import io.concordat.etcd.internal.wire.Maintenance.HealthCheckResponse;
+import io.concordat.etcd.internal.wire.Watch.WatchResponse;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.PortAllocator;
+import io.concordat.node.RunningNode;
+import io.concordat.services.limiter.LimiterClient;
+import io.concordat.services.limiter.RateLimit;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.watch.WatchEvent;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes on real ports, as {@code init --set services=...,etcd} makes them. */
+@Timeout(180)
+class ClusterTest {
+    @TempDir
+    Path home;
+
+    private final Map<Integer, RunningNode> nodes = new TreeMap<>();
+    private final List<AutoCloseable> clients = new ArrayList<>();
+    private int basePort;
+
+    private void start(String protocol, int count) throws Exception {
+        basePort = PortAllocator.freeRun(10 * count);
+        Map<String, String> settings = Map.of("services", "counter,lock,limiter,etcd", "log.sync", "false");
+        new ClusterInit(home, protocol, count, List.of("127.0.0.1"), basePort, settings, false).write();
+        for (int node = 1; node <= count; node++) {
+            startNode(node);
+        }
+        nodes.keySet().forEach(this::awaitServing);
+    }
+
+    private void startNode(int node) throws StartRefused {
+        nodes.put(node, RunningNode.start(home.resolve("node-" + node), reason -> {}));
+    }
+
+    private int port(int node) {
+        return basePort + 10 * (node - 1) + 3;
+    }
+
+    private RawClient client(int node) {
+        RawClient client = new RawClient(port(node));
+        clients.add(client);
+        return client;
+    }
+
+    private void awaitServing(int node) {
+        try (Exchange<HealthCheckResponse> health = client(node)
+                .call(
+                        "grpc.health.v1.Health/Watch",
+                        Empty.getDefaultInstance(),
+                        HealthCheckResponse.getDefaultInstance())) {
+            assertThat(Stream.generate(health::nextText).limit(2).anyMatch("status: SERVING"::equals))
+                    .isTrue();
+        }
+    }
+
+    /** Repeats a call that may be repeated while the cluster has no leader. */
+    private static String whenAvailable(Supplier<String> call) {
+        return Stream.generate(call)
+                .limit(100)
+                .filter(answer -> !answer.startsWith("UNAVAILABLE"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable client : clients) {
+            client.close();
+        }
+        nodes.values().parallelStream().forEach(RunningNode::close);
+    }
+
+    private static ByteSequence bytes(String text) {
+        return ByteSequence.from(text, StandardCharsets.UTF_8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void jetcdKeepsItsKeysLeasesAndWatchesWhenTheLeaderCrashes(String protocol) throws Exception {
+        start(protocol, protocol.equals("raft") ? 3 : 4);
+        int leader = (int) client(1).status().getLeader();
+        int follower = leader % nodes.size() + 1;
+        Client jetcd =
+                Client.builder().endpoints("http://127.0.0.1:" + port(follower)).build();
+        clients.add(jetcd);
+        assertThat(jetcd.getClusterClient().listMember().get().getMembers())
+                .extracting(member -> member.getClientURIs().get(0).getPort())
+                .isEqualTo(nodes.keySet().stream().map(this::port).toList());
+        BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
+        WatchOption all = WatchOption.builder().isPrefix(true).withRevision(2).build();
+        clients.add(0, jetcd.getWatchClient().watch(bytes("k/"), all, response -> events.addAll(response.getEvents())));
+
+        long lease = jetcd.getLeaseClient().grant(600).get().getID();
+        jetcd.getKVClient()
+                .put(
+                        bytes("k/1"),
+                        bytes("v".repeat(1_000_000)),
+                        PutOption.builder().withLeaseId(lease).build())
+                .get();
+        ByteSequence held =
+                jetcd.getLockClient().lock(bytes("lock"), lease).get().getKey();
+        List<RawClient> readers = nodes.keySet().stream().map(this::client).toList();
+        for (int i = 0; i < 20; i++) {
+            RawClient writer = readers.get(i % readers.size());
+            long revision = writer.put("x", Texts.bytes("" + i));
+            assertThat(writer.range("key: 'x' serializable: true")).contains("mod_revision: " + revision);
+            assertThat(readers.get((i + 1) % readers.size()).range("key: 'x'")).contains("value: '" + i + "'");
+        }
+        assertThat(readers.stream()
+                        .map(reader -> reader.ask(
+                                        "Maintenance/HashKV",
+                                        HashRequest.getDefaultInstance(),
+                                        "revision: 10",
+                                        HashResponse.getDefaultInstance())
+                                .replaceAll("header \\{.*}", ""))
+                        .distinct())
+                .singleElement()
+                .asString()
+                .contains("hash_revision: 10");
+
+        nodes.remove(leader).crash();
+        RawClient survivor = client(follower);
+        whenAvailable(() -> survivor.put("key: 'x'"));
+        assertThat(jetcd.getKVClient()
+                        .txn()
+                        .If(new Cmp(held, Cmp.Op.GREATER, CmpTarget.version(0)))
+                        .Then(Op.put(bytes("k/2"), bytes("v"), PutOption.DEFAULT))
+                        .commit()
+                        .get()
+                        .isSucceeded())
+                .isTrue();
+        assertThat(jetcd.getLeaseClient().keepAliveOnce(lease).get().getTTL()).isEqualTo(600);
+        jetcd.getLeaseClient().revoke(lease).get();
+        assertThat(List.of(events.take(), events.take(), events.take()))
+                .extracting(event ->
+                        event.getEventType() + " " + event.getKeyValue().getKey())
+                .containsExactly("PUT k/1", "PUT k/2", "DELETE k/1");
+    }
+
+    @Test
+    void aNodeWithoutAQuorumSaysSoAndCatchesUpLater() throws Exception {
+        start("raft", 3);
+        RawClient client = client(1);
+        client.put("key: 'k'");
+        Exchange<WatchResponse> strict = client.watch(true).send(RawClient.create("key: 'k'"));
+        Exchange<WatchResponse> patient = client.watch(false).send(RawClient.create("key: 'k'"));
+        strict.next();
+        patient.next();
+        nodes.remove(2).crash();
+        nodes.remove(3).crash();
+        String noLeader = "UNAVAILABLE etcdserver: no leader";
+        assertThat(strict.nextText()).isEqualTo(noLeader);
+        assertThat(client.put("key: 'refused'")).isEqualTo(noLeader);
+        assertThat(client.range("key: 'k' serializable: true")).endsWith("count: 1");
+        assertThat(GatewayTest.post(port(1), "/health", null)).isEqualTo("503 {'health':'false'}");
+
+        startNode(2);
+        RawClient restarted = client(2);
+        assertThat(whenAvailable(() -> restarted.range("key: 'k' serializable: true")))
+                .endsWith("count: 1");
+        client.grant(1, 2);
+        restarted.put("key: 'k' lease: 1");
+        assertThat(patient.nextText()).contains("mod_revision: 3");
+        assertThat(patient.nextText()).contains("type: DELETE");
+    }
+
+    @Test
+    void envoysCallsAtAllNodesShareTheLimits() throws Exception {
+        start("raft", 3);
+        LimiterClient.of(nodes.get(1).group("main"))
+                .store("shop/user=*", RateLimit.of(3, Duration.ofHours(1)))
+                .get();
+        BiFunction<Integer, String, String> ask = (node, request) -> client(node)
+                .ask(
+                        "envoy.service.ratelimit.v3.RateLimitService/ShouldRateLimit",
+                        RateLimitRequest.getDefaultInstance(),
+                        request,
+                        RateLimitResponse.getDefaultInstance())
+                .replaceAll(" duration_until_reset \\{ seconds: [^}]*}", " reset");
+        String ann = "domain: 'shop' descriptors { entries { key: 'user' value: 'ann' } }";
+        String limit = "current_limit { requests_per_unit: 3 unit: HOUR }";
+        assertThat(ask.apply(1, ann + " hits_addend: 2"))
+                .isEqualTo("overall_code: OK statuses { code: OK " + limit + " limit_remaining: 1 reset }");
+        assertThat(ask.apply(2, ann)).isEqualTo("overall_code: OK statuses { code: OK " + limit + " reset }");
+        assertThat(ask.apply(3, ann + " descriptors { entries { key: 'path' value: '/' } }"))
+                .isEqualTo("overall_code: OVER_LIMIT statuses { code: OVER_LIMIT " + limit
+                        + " reset } statuses { code: OK }");
+        String week = "limit { requests_per_unit: 1000003 unit: WEEK }";
+        assertThat(ask.apply(
+                        1,
+                        "domain: 'shop' hits_addend: 1 descriptors { entries { key: 'a' } " + week
+                                + " hits_addend { value: 1000 } }"))
+                .isEqualTo("overall_code: OK statuses { code: OK current_" + week + " limit_remaining: 999003 reset }");
+        assertThat(List.of(ask.apply(1, "domain: 'shop'"), ask.apply(1, "descriptors {}")))
+                .allMatch(answer -> answer.startsWith("INVALID_ARGUMENT"));
+    }
+}

@@ -1,0 +1,217 @@
+package io.concordat.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.concordat.api.Command;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.wire.Kv.RangeRequest;
+import io.concordat.etcd.internal.wire.Store.Part;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Time and space, on a store whose clock the test sets. */
+class StoreTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final MerkleState state = new MerkleState();
+    private EtcdStore store;
+    private StoreView view;
+    private long now;
+    private long index;
+
+    private record Sent(Bytes bytes, long clusterNanos, long index) implements Command {
+        @Override
+        public Bytes session() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public long number() {
+            return index;
+        }
+
+        @Override
+        public void emit(Bytes session, Bytes event) {}
+    }
+
+    @BeforeEach
+    void open() {
+        store = new EtcdStore().publishTo(next -> view = next);
+        store.open(state);
+        store.settled(index, now);
+    }
+
+    /** One batch. */
+    private void pass(long nanos) {
+        now += nanos;
+        while (store.nextDeadline() <= now) {
+            store.expire(new Sent(Bytes.EMPTY, now, index));
+        }
+        store.settled(++index, now);
+    }
+
+    private String run(String command) {
+        return run(Bytes.wrap(
+                Texts.parse(StoreCommand.getDefaultInstance(), command).toByteArray()));
+    }
+
+    private String run(Bytes command) {
+        try {
+            StoreReply reply = Protobuf.decode(StoreReply.parser(), store.apply(new Sent(command, now, index)));
+            store.settled(++index, now);
+            return reply.getError() == 0 ? "ok" : EtcdError.of(reply.getError()).name();
+        } catch (MalformedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private String put(String key, int bytes) {
+        return run("put { key: '" + key + "' value: '" + "v".repeat(bytes) + "' }");
+    }
+
+    private List<String> keys() {
+        return view
+                .range(Texts.parse(RangeRequest.getDefaultInstance(), "key: '\\0' range_end: '\\0'"))
+                .getKvsList()
+                .stream()
+                .map(kv -> kv.getKey().toStringUtf8())
+                .toList();
+    }
+
+    @Test
+    void aLeaseEndsAtItsDeadlineAndARestartDoesNotMoveIt() {
+        run("grant { ID: 1 TTL: 10 }");
+        run("put { key: 'k' lease: 1 }");
+        pass(6 * SECOND);
+        open();
+        pass(4 * SECOND - 1);
+        assertThat(keys()).containsExactly("k");
+        pass(1);
+        assertThat(keys()).isEmpty();
+        assertThat(run("renew: 1")).isEqualTo("LEASE_NOT_FOUND");
+    }
+
+    @Test
+    void theLongestLeaseDoesNotOverflowAfterYears() {
+        pass(400_000_000 * SECOND);
+        assertThat(run("grant { ID: 1 TTL: 9000000000 }")).isEqualTo("ok");
+        assertThat(run("grant { ID: 2 TTL: 9000000001 }")).isEqualTo("TTL_TOO_LARGE");
+        pass(SECOND);
+        assertThat(view.leases()).hasSize(1);
+    }
+
+    @Test
+    void aFullStoreRefusesPutsUntilKeysAreDeletedAndCompacted() {
+        run("rules { quota_bytes: 10000 }");
+        assertThat(List.of(put("a", 4_000), put("b", 4_000), put("c", 4_000))).containsExactly("ok", "ok", "NO_SPACE");
+        assertThat(run("txn { success { request_delete_range { key: 'a' } } }")).isEqualTo("ok");
+        pass(3_600 * 24 * SECOND);
+        assertThat(put("c", 4_000)).isEqualTo("NO_SPACE");
+        assertThat(run("compact: 4")).isEqualTo("ok");
+        pass(SECOND);
+        assertThat(put("c", 4_000)).isEqualTo("ok");
+        assertThat(keys()).containsExactly("b", "c");
+    }
+
+    @Test
+    void theHistoryIsCompactedByCountByAgeAndBySpace() {
+        run("rules { quota_bytes: 1000000 retention_nanos: " + 100 * SECOND + " retention_revisions: 50 }");
+        IntStream.range(0, 99).forEach(i -> put("k", 1));
+        pass(SECOND);
+        assertThat(view.figures().compacted()).isEqualTo(50);
+        pass(90 * SECOND);
+        put("k", 1);
+        pass(18 * SECOND);
+        assertThat(view.figures().compacted()).isEqualTo(50);
+        pass(SECOND);
+        assertThat(view.figures().compacted()).isEqualTo(100);
+        for (int i = 0; i < 40; i++) {
+            pass(SECOND / 10);
+            assertThat(put("k", 50_000)).isEqualTo("ok");
+        }
+    }
+
+    @Test
+    void clearingInSlicesSurvivesRestartsAndFreesEverything() {
+        IntStream.range(0, 3_000).forEach(i -> put("k" + i % 1_500, 1));
+        run("txn { success { request_delete_range { key: 'k' range_end: 'l' } } }");
+        run("compact: 3002");
+        put("last", 0);
+        int batches = 0;
+        for (; store.nextDeadline() < 1_000 * SECOND; batches++) {
+            pass(SECOND);
+            StoreView.Figures before = view.figures();
+            open();
+            assertThat(view.figures()).isEqualTo(before);
+        }
+        assertThat(batches).isGreaterThan(1);
+        run("compact: 3003");
+        pass(SECOND);
+        open();
+        assertThat(view.revision()).isEqualTo(3_003);
+        assertThat(view.figures().outdatedBytes()).isZero();
+        assertThat(state.bytes()).isLessThan(1_000);
+    }
+
+    @Test
+    void partsAreAssembledOnceAndLeftOnesAreDropped() {
+        ByteString put = Texts.parse(StoreCommand.getDefaultInstance(), "put { key: 'k' value: 'large' }")
+                .toByteString();
+        for (int upload = 1; upload <= 2; upload++) {
+            Part.Builder part = Part.newBuilder().setUpload(upload);
+            run(Protobuf.encode(StoreCommand.newBuilder().setPart(part.setContent(put.substring(0, 5)))));
+            run(Protobuf.encode(
+                    StoreCommand.newBuilder().setPart(part.setNumber(1).setContent(put.substring(5)))));
+        }
+        open();
+        assertThat(run("assemble { upload: 1 number: 2 }")).isEqualTo("ok");
+        assertThat(run("assemble { upload: 1 number: 2 }")).isEqualTo("TIMED_OUT");
+        pass(60 * SECOND);
+        assertThat(run("assemble { upload: 2 number: 2 }")).isEqualTo("TIMED_OUT");
+        assertThat(view.revision()).isEqualTo(2);
+        assertThat(view.figures().bytes()).isLessThan(400);
+    }
+
+    @Test
+    void damagedCommandsAreAnsweredAndARefusedOneChangesNothing() {
+        Random random = new Random(1);
+        for (int i = 0; i < 5_000; i++) {
+            byte[] command = StoreCommand.newBuilder()
+                    .setTxn(new RandomRequests(random, view.revision()).txn(2))
+                    .build()
+                    .toByteArray();
+            command[random.nextInt(command.length)] = (byte) random.nextInt(random.nextBoolean() ? 256 : 90);
+            int before = state.fingerprint();
+            if (!run(Bytes.wrap(command)).equals("ok")) {
+                assertThat(state.fingerprint()).isEqualTo(before);
+            }
+        }
+        assertThat(view.revision()).isGreaterThan(10);
+    }
+
+    /** Stored logs and snapshots depend on it. */
+    @Test
+    void theStoredFormStaysTheSame() {
+        run("rules { quota_bytes: 100000 retention_nanos: 7000000000 retention_revisions: 9 }");
+        run("grant { ID: 5 TTL: 10 }");
+        run("put { key: 'k' value: 'v' lease: 5 }");
+        run("txn { success { request_delete_range { key: 'k' } } success { request_put { key: 'j' } } }");
+        run("part { upload: 1 content: 'p' }");
+        run("compact: 3");
+        pass(SECOND);
+        assertThat(state.root().bytes().toHex())
+                .isEqualTo("6081f14140d157af791be8ab9908c6a517d8604944e3ce9f227c6f3a093cda85");
+    }
+}
