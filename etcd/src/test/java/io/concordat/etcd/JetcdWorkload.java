@@ -155,7 +155,7 @@ final class JetcdWorkload implements ClusterWorkload, AutoCloseable {
         public void act(OperationRecorder recorder, Random random) throws InterruptedException {
             watchers.forEach(JetcdWatcher::resume);
             long key = locks ? random.nextInt(LOCKS) : operations.getAndIncrement() / OPERATIONS_PER_REGISTER;
-            long value = 1 + random.nextInt(4);
+            long value = 1L + random.nextInt(4);
             if (random.nextInt(10) < 4) {
                 read(recorder, key);
             } else if (locks) {
@@ -164,7 +164,7 @@ final class JetcdWorkload implements ClusterWorkload, AutoCloseable {
                 write(recorder.invoke("write", key, value), key, value, List.of())
                         .ifPresent(done -> done.call.ok(value));
             } else {
-                long old = 1 + random.nextInt(4);
+                long old = 1L + random.nextInt(4);
                 Cmp same = new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.value(bytes(old)));
                 write(recorder.invoke("cas", key, List.of(old, value)), key, value, List.of(same))
                         .ifPresent(done -> done.call.ok(done.succeeded ? List.of(old, value) : Register.DIFFERENT));

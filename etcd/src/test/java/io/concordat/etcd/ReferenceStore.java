@@ -40,7 +40,7 @@ final class ReferenceStore {
     }
 
     long revision() {
-        return states.size() - 1;
+        return states.size() - 1L;
     }
 
     boolean wasCompactedAt(long revision) {

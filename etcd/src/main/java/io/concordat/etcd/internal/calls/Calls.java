@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** All calls of the port, with their names in gRPC and their paths in the JSON gateway. */
 public final class Calls {
@@ -141,15 +142,26 @@ public final class Calls {
 
     private <Q extends Message> void unary(
             String method, String paths, Q request, Function<Q, CompletableFuture<? extends Message>> handler) {
-        Function<Q, CompletableFuture<? extends Message>> withLeader = one -> store.serves()
-                ? handler.apply(one)
-                : store.availability.whenServing().thenCompose(serving -> handler.apply(one));
+        Function<Q, CompletableFuture<? extends Message>> withLeader =
+                one -> store.serves() ? handler.apply(one) : whenServing(() -> handler.apply(one));
         all.add(new Call<>(
                 method,
                 split(paths),
                 request,
                 false,
                 out -> new UnaryCall<>(out, out.needsLeader() ? withLeader : handler, waitingBytes)));
+    }
+
+    /** Unlike {@code thenCompose} it passes a cancellation on, which ends the wait for a lock. */
+    private CompletableFuture<Message> whenServing(Supplier<CompletableFuture<? extends Message>> call) {
+        CompletableFuture<Message> response = new CompletableFuture<>();
+        CompletableFuture<Message> delayed = store.availability.whenServing().thenCompose(serving -> {
+            CompletableFuture<? extends Message> running = call.get();
+            Stages.whenDone(response, (result, error) -> running.cancel(false));
+            return running.thenApply(Message.class::cast);
+        });
+        Stages.whenDone(delayed, (result, error) -> Stages.complete(response, result, error));
+        return response;
     }
 
     private <Q extends Message> void stream(

@@ -39,7 +39,7 @@ final class HealthStream implements Receiver<HealthCheckRequest> {
 
     private void report() {
         HealthCheckResponse now = status(store);
-        if (!now.equals(reported) && (reported == null || out.ready())) {
+        if (reported == null || (!now.equals(reported) && out.ready())) {
             reported = now;
             out.send(now);
         }

@@ -21,7 +21,7 @@ import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
 import io.concordat.etcd.internal.wire.Maintenance.StatusResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** Status, members, alarms and hashes. */
@@ -104,12 +104,13 @@ public final class MaintenanceCalls {
                             long last = request.getRevision() > 0 ? request.getRevision() : view.revision();
                             long first = Math.max(1, view.figures().compacted());
                             CRC32C sum = new CRC32C();
-                            Predicate<StoredEvent> add = event -> {
-                                sum.update(event.keyValue().toByteArray());
+                            Consumer<StoredEvent> add =
+                                    event -> sum.update(event.keyValue().toByteArray());
+                            view.history().scan(KeyRange.ALL, Place.after(first), event -> {
+                                add.accept(event);
                                 return true;
-                            };
-                            view.history().scan(KeyRange.ALL, Place.after(first), add);
-                            view.history().replay(first + 1, last, add::test);
+                            });
+                            view.history().replay(first + 1, last, add);
                             return HashResponse.newBuilder()
                                     .setHeader(store.header(view.revision()))
                                     .setHash((int) sum.getValue())

@@ -40,7 +40,7 @@ final class ReadRounds {
         Stages.whenDone(query.get(), (view, error) -> {
             CompletableFuture<StoreView> following = null;
             synchronized (this) {
-                if (round.equals(running)) {
+                if (round == running) {
                     following = next;
                     running = next;
                     next = null;

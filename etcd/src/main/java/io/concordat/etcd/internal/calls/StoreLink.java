@@ -18,6 +18,7 @@ import io.concordat.services.ServiceLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -115,7 +116,7 @@ public final class StoreLink {
     /** Catches up, and stores the settings. It does so once for each value, so that members cannot take turns. */
     private void prepare() {
         Rules wanted = backend.rules().get();
-        if (wanted.equals(storedRules)
+        if (Objects.equals(wanted, storedRules)
                 || availability.status().leader() == 0
                 || !preparing.compareAndSet(false, true)) {
             return;

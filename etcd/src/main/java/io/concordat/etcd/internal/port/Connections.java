@@ -41,7 +41,7 @@ final class Connections {
      * Closes the socket without asking gRPC. It would wait for open calls, or cancel them, and clients do not resume a
      * cancelled watch at another node.
      */
-    private static void cut(Channel channel) {
+    static void cut(Channel channel) {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         ChannelFuture unused = first == null ? channel.close() : first.close();
     }

@@ -106,7 +106,8 @@ final class HttpExchange implements Responder {
         }
         // The text exists as a string and as bytes, and base64 adds a third.
         int size = response.getSerializedSize();
-        AnswerBudget.Charge charge = size > AnswerBudget.LARGE_BYTES ? answers.admit(3L * size, channel::close) : null;
+        AnswerBudget.Charge charge =
+                size > AnswerBudget.LARGE_BYTES ? answers.admit(3L * size, () -> Connections.cut(channel)) : null;
         if (size > AnswerBudget.LARGE_BYTES && charge == null) {
             end(EtcdError.TIMED_OUT.exception());
             return;

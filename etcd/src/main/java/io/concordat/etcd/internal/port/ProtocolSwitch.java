@@ -44,7 +44,8 @@ final class ProtocolSwitch extends ByteToMessageDecoder {
                 }
             });
         } else {
-            timeout = context.executor().schedule(() -> context.close(), FIRST_BYTES_SECONDS, TimeUnit.SECONDS);
+            timeout = context.executor()
+                    .schedule(() -> Connections.cut(context.channel()), FIRST_BYTES_SECONDS, TimeUnit.SECONDS);
             context.channel().closeFuture().addListener(closed -> stopTimeout());
         }
     }

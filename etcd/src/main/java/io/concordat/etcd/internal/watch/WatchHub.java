@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -41,7 +42,7 @@ public final class WatchHub {
     private final Set<WatchStream> due = new LinkedHashSet<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private volatile long watcherBytes;
+    private final AtomicLong watcherBytes = new AtomicLong();
     /** Watchers that are not behind have all events up to this revision. */
     private long position;
 
@@ -99,7 +100,7 @@ public final class WatchHub {
 
     /** There is a newer view. */
     public void advanced() {
-        if (watcherBytes > 0) {
+        if (watcherBytes.get() > 0) {
             schedule();
         }
     }
@@ -158,7 +159,7 @@ public final class WatchHub {
             stream.refused("mvcc: watcher range is empty", view.revision());
         } else if (request.getWatchId() != 0 && stream.watchers.containsKey(request.getWatchId())) {
             stream.refused("mvcc: duplicate watch ID provided on the WatchStream", view.revision());
-        } else if (watcherBytes + Watcher.cost(range) > MAX_WATCHER_BYTES) {
+        } else if (watcherBytes.get() + Watcher.cost(range) > MAX_WATCHER_BYTES) {
             stream.refused(EtcdError.TOO_MANY_REQUESTS.text(), view.revision());
         } else {
             long id = request.getWatchId() != 0 ? request.getWatchId() : stream.freeId();
@@ -169,7 +170,7 @@ public final class WatchHub {
     private void add(Watcher watcher, StoreView view) {
         watcher.stream.watchers.put(watcher.id, watcher);
         index.add(watcher);
-        watcherBytes = watcherBytes + Watcher.cost(watcher.range);
+        watcherBytes.addAndGet(Watcher.cost(watcher.range));
         watcher.stream.created(watcher);
         if (watcher.next < view.figures().compacted()) {
             cancel(watcher, view, view.figures().compacted());
@@ -187,7 +188,7 @@ public final class WatchHub {
         watcher.stream.watchers.remove(watcher.id);
         watcher.stream.behind.remove(watcher);
         index.remove(watcher);
-        watcherBytes = watcherBytes - Watcher.cost(watcher.range);
+        watcherBytes.addAndGet(-Watcher.cost(watcher.range));
     }
 
     private void close(WatchStream stream) {
