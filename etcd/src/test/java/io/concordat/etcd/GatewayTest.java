@@ -64,8 +64,8 @@ class GatewayTest {
     void requestsHaveManySpellingsAndResponsesOne() throws Exception {
         assertThat(post("/v3/kv/put", "{'key':'YQ==','value':'MQ==','unknown':[1]}"))
                 .isEqualTo("200 {@2}");
-        String found =
-                "200 {@2,'kvs':[{'key':'YQ==','create_revision':'2','mod_revision':'2','version':'1','value':'MQ=='}],'count':'1'}";
+        String found = "200 {@2,'kvs':[{'key':'YQ==','create_revision':'2','mod_revision':'2',"
+                + "'version':'1','value':'MQ=='}],'count':'1'}";
         assertThat(post("/v3beta/kv/range", "{'key':'AA==','rangeEnd':'AA==','limit':'5','sort_order':'DESCEND'}"))
                 .isEqualTo(found);
         assertThat(post(

@@ -108,7 +108,8 @@ final class EtcdSettings {
             if (exposed && !context.settings().flag("etcd.plain", false)) {
                 throw refused(
                         where
-                                + "TLS. Set etcd.certificate, etcd.key and etcd.client-ca; or etcd.listen = \"127.0.0.1\";"
+                                + "TLS. Set etcd.certificate, etcd.key and etcd.client-ca;"
+                                + " or etcd.listen = \"127.0.0.1\";"
                                 + " or etcd.plain = true, which lets everyone read and write",
                         null);
             }
