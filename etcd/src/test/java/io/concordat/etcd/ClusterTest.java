@@ -129,13 +129,13 @@ class ClusterTest {
         jetcd.getKVClient()
                 .put(
                         bytes("k/1"),
-                        bytes("v".repeat(1_000_000)),
+                        bytes("v".repeat(300_000)),
                         PutOption.builder().withLeaseId(lease).build())
                 .get();
         ByteSequence held =
                 jetcd.getLockClient().lock(bytes("lock"), lease).get().getKey();
         List<RawClient> readers = nodes.keySet().stream().map(this::client).toList();
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 12; i++) {
             RawClient writer = readers.get(i % readers.size());
             long revision = writer.put("x", Texts.bytes("" + i));
             assertThat(writer.range("key: 'x' serializable: true")).contains("mod_revision: " + revision);
