@@ -4,7 +4,9 @@ import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.error.StartRefused;
+import io.concordat.etcd.internal.EtcdSettings;
 import io.concordat.etcd.internal.RunningEndpoint;
 import io.concordat.etcd.internal.calls.AppliedViews;
 import io.concordat.etcd.internal.state.EtcdStore;
@@ -20,6 +22,12 @@ public final class EtcdProvider implements ServiceProvider {
     @Override
     public StateMachine create(Limits limits) {
         return new EtcdStore();
+    }
+
+    @Override
+    public StateMachine create(Limits limits, Settings settings) {
+        EtcdSettings.checkAgreed(settings);
+        return create(limits);
     }
 
     @Override

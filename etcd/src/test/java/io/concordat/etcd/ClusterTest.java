@@ -2,6 +2,7 @@ package io.concordat.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.RawClient.Exchange;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
@@ -14,6 +15,7 @@ import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
 import io.concordat.node.RunningNode;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.RateLimit;
 import io.etcd.jetcd.ByteSequence;
@@ -54,13 +56,17 @@ class ClusterTest {
     private int basePort;
 
     private void start(String protocol, int count) throws Exception {
+        create(protocol, count, "limiter,etcd");
+        nodes.keySet().forEach(this::awaitServing);
+    }
+
+    private void create(String protocol, int count, String services) throws Exception {
         basePort = PortAllocator.freeRun(10 * count);
-        Map<String, String> settings = Map.of("services", "counter,lock,limiter,etcd", "log.sync", "false");
+        Map<String, String> settings = Map.of("services", services, "log.sync", "false");
         new ClusterInit(home, protocol, count, List.of("127.0.0.1"), basePort, settings, false).write();
         for (int node = 1; node <= count; node++) {
             startNode(node);
         }
-        nodes.keySet().forEach(this::awaitServing);
     }
 
     private void startNode(int node) throws StartRefused {
@@ -88,10 +94,9 @@ class ClusterTest {
         }
     }
 
-    /** Repeats a call that may be repeated while the cluster has no leader. */
+    /** Repeats a call while the cluster is unavailable. The timeout of the test ends it. */
     private static String whenAvailable(Supplier<String> call) {
         return Stream.generate(call)
-                .limit(100)
                 .filter(answer -> !answer.startsWith("UNAVAILABLE"))
                 .findFirst()
                 .orElseThrow();
@@ -129,7 +134,7 @@ class ClusterTest {
         jetcd.getKVClient()
                 .put(
                         bytes("k/1"),
-                        bytes("v".repeat(300_000)),
+                        bytes("v"),
                         PutOption.builder().withLeaseId(lease).build())
                 .get();
         ByteSequence held =
@@ -197,6 +202,38 @@ class ClusterTest {
         restarted.put("key: 'k' lease: 1");
         assertThat(patient.nextText()).contains("mod_revision: 3");
         assertThat(patient.nextText()).contains("type: DELETE");
+    }
+
+    @Test
+    void aRunningClusterAddsTheServiceAndAWatchOutlastsLaterChanges() throws Exception {
+        create("raft", 3, "counter");
+        for (RunningNode node : nodes.values()) {
+            node.group("main")
+                    .within(Duration.ofSeconds(RawClient.WAIT_SECONDS))
+                    .readingAt(node.id())
+                    .query(new byte[0])
+                    .get()
+                    .orThrow();
+        }
+        try (ConcordatAdmin connected = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
+            ConcordatAdmin admin = connected.within(Duration.ofSeconds(RawClient.WAIT_SECONDS));
+            admin.set("services", "counter,etcd");
+            // Each client connects anew, until the port is open.
+            whenAvailable(() -> client(2).range("key: 'k'"));
+            RawClient client = client(2);
+            Exchange<WatchResponse> watch = client.watch(false).send(RawClient.create("key: 'k'"));
+            long term = watch.next().getHeader().getRaftTerm();
+            assertThat(client.put("k", ByteString.copyFrom(new byte[1_000_000])))
+                    .isEqualTo(2);
+            admin.set("etcd.retention-revisions", "1");
+            client.put("k", ByteString.EMPTY);
+            assertThat(watch.next().getEvents(0).getKv().getValue()).hasSize(1_000_000);
+            assertThat(watch.next().getEvents(0).getKv().getVersion()).isEqualTo(2);
+            assertThat(Stream.generate(() -> client.range("key: 'x' revision: 1"))
+                            .anyMatch(answer -> answer.endsWith("has been compacted")))
+                    .isTrue();
+            assertThat(client.status().getRaftTerm()).isGreaterThan(term);
+        }
     }
 
     @Test

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of the endpoint. {@code concordat config docs} describes them. */
-final class EtcdSettings {
+public final class EtcdSettings {
     private static final int AFTER_BASE_PORT = 3;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+)):(\\d{1,5})");
     private static final Pattern ADVERTISED = Pattern.compile("(\\d{1,9})=(https?://[^\\s/]+)/?");
@@ -45,16 +45,20 @@ final class EtcdSettings {
     /** Throws for any setting that cannot be used. */
     void check() throws StartRefused {
         try {
+            checkAgreed(context.settings());
             Rules unused = rules();
             long unusedInterval = progressNanos();
         } catch (IllegalArgumentException e) {
             throw refused(String.valueOf(e.getMessage()), e);
         }
-        for (String entry : advertised()) {
+    }
+
+    /** Throws {@link IllegalArgumentException}. So a wrong agreed setting is refused before any node has it. */
+    public static void checkAgreed(Settings agreed) {
+        for (String entry : advertised(agreed)) {
             if (!ADVERTISED.matcher(entry).matches()) {
-                throw refused(
-                        "etcd.advertise has '" + entry + "'; expected NODE=URL, such as 1=https://a.example:2379",
-                        null);
+                throw new IllegalArgumentException(
+                        "etcd.advertise has '" + entry + "'; expected NODE=URL, such as 1=https://a.example:2379");
             }
         }
     }
@@ -156,8 +160,8 @@ final class EtcdSettings {
         return file.toFile();
     }
 
-    private List<String> advertised() {
-        return Arrays.stream(context.settings().text("etcd.advertise", "").split(",", -1))
+    private static List<String> advertised(Settings settings) {
+        return Arrays.stream(settings.text("etcd.advertise", "").split(",", -1))
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
                 .toList();
@@ -171,7 +175,7 @@ final class EtcdSettings {
             String host = base.getHostString().contains(":") ? "[" + base.getHostString() + "]" : base.getHostString();
             Member.Builder member = Member.newBuilder().setID(node).setName("node-" + node);
             member.addPeerURLs(scheme + host + ":" + base.getPort());
-            for (String entry : advertised()) {
+            for (String entry : advertised(context.settings())) {
                 Matcher url = ADVERTISED.matcher(entry);
                 if (url.matches() && Integer.parseInt(url.group(1)) == node) {
                     member.addClientURLs(url.group(2));
