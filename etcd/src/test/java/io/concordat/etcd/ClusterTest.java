@@ -3,6 +3,7 @@ package io.concordat.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.concordat.api.Group;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.RawClient.Exchange;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
@@ -207,14 +208,8 @@ class ClusterTest {
     @Test
     void aRunningClusterAddsTheServiceAndAWatchOutlastsLaterChanges() throws Exception {
         create("raft", 3, "counter");
-        for (RunningNode node : nodes.values()) {
-            node.group("main")
-                    .within(Duration.ofSeconds(RawClient.WAIT_SECONDS))
-                    .readingAt(node.id())
-                    .query(new byte[0])
-                    .get()
-                    .orThrow();
-        }
+        Group main = nodes.get(1).group("main").within(Duration.ofSeconds(RawClient.WAIT_SECONDS));
+        main.submit(new byte[0]).get().orThrow();
         try (ConcordatAdmin connected = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
             ConcordatAdmin admin = connected.within(Duration.ofSeconds(RawClient.WAIT_SECONDS));
             admin.set("services", "counter,etcd");
