@@ -298,6 +298,7 @@ final class PeerLink {
         private final Channel channel;
         private final Hello hello;
         private final Bytes key;
+        private final Bytes ownKey;
         private final OutboundQueue outbound;
         private final WireCounters counters;
         private volatile boolean closedByUs;
@@ -306,6 +307,7 @@ final class PeerLink {
             Endpoint endpoint = link.endpoint;
             this.hello = hello;
             this.key = Endpoint.provenKey(channel).orElse(Bytes.EMPTY);
+            this.ownKey = endpoint.current().publicKey();
             this.link = link;
             this.lane = lane;
             this.generation = generation;
@@ -354,8 +356,10 @@ final class PeerLink {
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            // The other side closed or reset the connection: its process has ended, or the network has failed.
-            link.lost(generation, !closedByUs, "lane " + lane + " closed");
+            // The other side closed or reset the connection: its process has ended, or the network has failed. After a
+            // rotation it closes the lanes of the old key and lives on, so this node must not give up its leader.
+            boolean rotated = !ownKey.equals(link.endpoint.current().publicKey());
+            link.lost(generation, !closedByUs && !rotated, "lane " + lane + " closed");
         }
 
         @Override

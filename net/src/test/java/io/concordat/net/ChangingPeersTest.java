@@ -68,6 +68,9 @@ class ChangingPeersTest {
             other.settled(1);
             assertThat(other.reports.next()).isEqualTo(new Report("disconnected " + rotating, false));
             assertThat(other.reports.next().what()).isEqualTo("connected " + rotating);
+            assertThat(self.reports.next())
+                    .as("the peer has not died")
+                    .isEqualTo(new Report("disconnected " + (3 - rotating), false));
         }
     }
 
