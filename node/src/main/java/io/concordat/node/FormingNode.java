@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A node whose cluster forms in the background. Its start cannot wait for that: the same thread may have to start the
  * other founders.
  */
-final class FormingNode implements Node {
+final class FormingNode implements Node, StartingNode {
     private static final Duration CLOSING = Duration.ofMinutes(2);
 
     private final FormingProgress progress;
@@ -76,7 +76,8 @@ final class FormingNode implements Node {
     }
 
     /** Completes exceptionally if the node fails or is closed before it runs. */
-    CompletableFuture<RunningNode> running() {
+    @Override
+    public CompletableFuture<RunningNode> running() {
         return running;
     }
 

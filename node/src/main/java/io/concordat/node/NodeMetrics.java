@@ -16,8 +16,8 @@ public final class NodeMetrics implements MeterBinder {
     public NodeMetrics(Node node) {
         if (node instanceof HostedNode ours) {
             this.source = CompletableFuture.completedFuture(ours);
-        } else if (node instanceof FormingNode forming) {
-            this.source = forming.running();
+        } else if (node instanceof StartingNode forming) {
+            this.source = forming.running().thenApply(running -> running);
         } else {
             throw new IllegalArgumentException("no metrics of " + node + ": this library did not create the node");
         }

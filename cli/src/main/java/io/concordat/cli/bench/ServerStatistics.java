@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -39,13 +40,13 @@ final class ServerStatistics {
         long began = System.nanoTime();
         long end = began + time.toNanos();
         while (end - System.nanoTime() > PERIOD_NANOS) {
-            LoadGenerator.sleep(Duration.ofNanos(PERIOD_NANOS));
+            TimeUnit.NANOSECONDS.sleep(PERIOD_NANOS);
             if (over.getAsBoolean()) {
                 return Duration.ofNanos(System.nanoTime() - began);
             }
             CompletableFuture<Void> unused = ask(false);
         }
-        LoadGenerator.sleep(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+        TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
         return time;
     }
 

@@ -107,7 +107,7 @@ public final class LogWriter {
      * this log may follow before it is done.
      */
     public void enter(RecordLog log, EpochHistory history, List<RecordOp> ops, boolean stateLost, Listener listener) {
-        LogWrite write = log.admitEpoch(history, ops);
+        LogWrite write = log.admitEpoch(history, ops, EpochRecords.firstPosition(history));
         wakeAfter(() -> queue.add(new Submission(log, write, listener, new Entered(history, stateLost))));
     }
 

@@ -180,10 +180,10 @@ public final class RecordLog {
     }
 
     /** As {@link #admit}, for the write that begins an epoch. Entries are read under the new history from now on. */
-    LogWrite admitEpoch(EpochHistory history, List<RecordOp> ops) {
+    LogWrite admitEpoch(EpochHistory history, List<RecordOp> ops, LogTail first) {
         setup = setup.in(history);
         promisedTerm = 0;
-        return new LogWrite(++lastIoSeq, ops, HardState.INITIAL, EpochRecords.firstPosition(history));
+        return new LogWrite(++lastIoSeq, ops, HardState.INITIAL, first);
     }
 
     /** The number of the next write; it continues over epochs. On the replica's loop. */
@@ -288,11 +288,9 @@ public final class RecordLog {
             return new LogSetup(disk, context, genesis, self, limits, start, history);
         }
 
-        /** Entries of earlier epochs were accepted under other limits, so none apply any more. */
+        /** The limits must admit the entries of all these epochs. */
         public LogSetup in(EpochHistory epochs) {
-            return epochs.epoch() == 0
-                    ? this
-                    : new LogSetup(disk, context, genesis, self, EpochRecords.ANY_SIZE, incarnation, epochs);
+            return epochs.epoch() == 0 ? this : new LogSetup(disk, context, genesis, self, limits, incarnation, epochs);
         }
 
         long epoch() {
