@@ -409,9 +409,10 @@ public final class ClientSession {
     }
 
     private void answered(Connection from, Answer.Control reply) {
+        boolean opens = reply.kind() == Bundle.Kind.OPEN.ordinal();
         if (reply.failure().none()) {
             succeeded(from, control.asked(from));
-            if (reply.kind() == Bundle.Kind.OPEN.ordinal()) {
+            if (opens) {
                 events.startAfter(reply.number());
             }
             if (control.succeeded(reply.kind(), reply.number())) {
@@ -422,7 +423,7 @@ public final class ClientSession {
                 client.openAnother(this, reply.number());
                 return;
             }
-            if (reply.kind() == Bundle.Kind.OPEN.ordinal()
+            if (opens
                     && reply.failure().error() == ErrorCode.MALFORMED
                     && !control.resumes
                     && control.nonce.u64(0) > 0) {
