@@ -7,6 +7,7 @@ import io.concordat.cli.gates.SourceTree;
 import io.concordat.node.NodeProcesses;
 import io.concordat.node.PortAllocator;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,6 +55,12 @@ class OperatorPagesTest {
                 .extracting(row -> row.get("node") + " " + row.get("state"))
                 .containsExactly("1 running", "3 running", "5 running");
         assertThat(json("counter get before --from 5").object()).containsEntry("value", 7L);
+
+        Process foreground = new Shell(home).begin("exec '" + Shell.PROGRAM + "' node node-5");
+        assertThat(foreground.inputReader(StandardCharsets.UTF_8).readLine())
+                .as("it takes over from the process of join")
+                .startsWith("ready node=5");
+        assertThat(new NodeProcesses(home).process(5)).contains(foreground.toHandle());
     }
 
     @Test
