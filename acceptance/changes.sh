@@ -2,11 +2,11 @@
 
 c() { "$CONCORDAT" "$@" --cluster "$DIR" -o json; }
 
-# begin_load NAME: a bench that runs until end_load; its pid is LOAD
+# begin_load NAME: a bench that runs until end_load; its pid is LOAD. RATE limits it to so many operations a second.
 begin_load() {
   rm -f "$WORK/over"
   "$CONCORDAT" bench --cluster "$DIR" --service counter --sessions 4 --outstanding 32 --warmup "${WARMUP}s" \
-    --duration 10m --until "$WORK/over" --timeout 30s -o json > "$STATE/$1.bench" &
+    --rate "${RATE:-0}" --duration 10m --until "$WORK/over" --timeout 30s -o json > "$STATE/$1.bench" &
   LOAD=$!
   sleep $((WARMUP + 3))
 }
