@@ -15,6 +15,7 @@ module io.concordat.engine {
             io.concordat.simulation,
             io.concordat.storage;
     exports io.concordat.engine.internal.execution to
+            io.concordat.simulation,
             io.concordat.node;
     exports io.concordat.engine.internal.log to
             io.concordat.node,

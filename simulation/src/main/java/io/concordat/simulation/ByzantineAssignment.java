@@ -2,12 +2,12 @@ package io.concordat.simulation;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Roster;
 import io.concordat.engine.HostSetup;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.ByzantineBehaviour.Scope;
-import io.concordat.simulation.ReplicaMonitor.Tracer;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import java.util.ArrayList;
@@ -32,9 +32,11 @@ final class ByzantineAssignment {
     private final long seed;
     private final Tracer tracer;
     private final Bytes hostileKey;
+    private final int colludingClient;
     private long commands;
 
-    ByzantineAssignment(SimulationPlan plan, long seed, Tracer tracer) {
+    ByzantineAssignment(SimulationPlan plan, long seed, Tracer tracer, int colludingClient) {
+        this.colludingClient = colludingClient;
         this.seed = seed;
         this.tracer = tracer;
         this.plan = plan;
@@ -48,9 +50,20 @@ final class ByzantineAssignment {
         int rotation = random.below(100) < FIRST_PERCENT ? 0 : random.below(plan.nodes);
         Collections.rotate(nodes, rotation);
         for (int i = 0; i < plan.byzantineNodes; i++) {
-            ByzantineBehaviour behaviour = plan.behaviours.get(random.below(plan.behaviours.size()));
-            behaviours.put(nodes.get(i), behaviour.begin(scope(nodes.get(i))));
-            tally.count(behaviour.name(), Counts.ZERO);
+            assign(nodes.get(i));
+        }
+    }
+
+    private void assign(int node) {
+        ByzantineBehaviour behaviour = plan.behaviours.get(random.below(plan.behaviours.size()));
+        behaviours.put(node, behaviour.begin(scope(node)));
+        tally.count(behaviour.name(), Counts.ZERO);
+    }
+
+    /** A new member of {@code roster} takes the place of a Byzantine one that was removed. */
+    void joins(int node, Roster roster) {
+        if (roster.members().stream().filter(member -> contains(member.node())).count() < plan.byzantineNodes) {
+            assign(node);
         }
     }
 
@@ -93,7 +106,7 @@ final class ByzantineAssignment {
 
     /** The number by which the client signs that colludes with Byzantine replicas. */
     long colludingClient() {
-        return plan.nodes + 1L + plan.clients;
+        return colludingClient;
     }
 
     /** What {@code node} runs. */

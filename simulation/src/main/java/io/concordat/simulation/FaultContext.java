@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.change.Roster;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.SimulationResult.InjectedFault;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** What every fault needs: the cluster, a random source, the budget, the tally, and an end for what it begins. */
@@ -16,7 +18,7 @@ final class FaultContext {
 
     final SimulatedCluster cluster;
     final FaultRandom random;
-    final FaultTally tally = new FaultTally();
+    final FaultTally tally;
     private final List<InjectedFault> list = new ArrayList<>();
     private int faults;
     /** Of the fault that runs now, else 0. */
@@ -45,6 +47,7 @@ final class FaultContext {
 
     FaultContext(SimulatedCluster cluster) {
         this.cluster = cluster;
+        this.tally = cluster.tally;
         this.random = new FaultRandom(cluster.random.split());
     }
 
@@ -59,9 +62,15 @@ final class FaultContext {
 
     /** A later step of the current fault. It keeps its number and its random numbers, whatever happens in between. */
     Runnable step(Runnable later) {
+        Consumer<Runnable> steps = steps();
+        return () -> steps.accept(later);
+    }
+
+    /** Runs any number of later steps of the current fault, as {@link #step}. */
+    Consumer<Runnable> steps() {
         int own = number;
         RandomSource draws = random.current;
-        return () -> runAs(own, draws, later);
+        return later -> runAs(own, draws, later);
     }
 
     private void runAs(int fault, RandomSource draws, Runnable step) {
@@ -82,6 +91,12 @@ final class FaultContext {
         if (list.isEmpty() || list.get(list.size() - 1).number() != number) {
             list.add(new InjectedFault(number, "preparation of " + kind.word(), cluster.time.now()));
         }
+    }
+
+    /** Lists the current fault, which asks for a change. It is counted when it has ended an epoch. */
+    void asks(ChangeKind kind) {
+        list.add(new InjectedFault(number, "request to " + kind.word(), cluster.time.now()));
+        cluster.tracer.line(0, "fault", kind.word());
     }
 
     List<InjectedFault> list() {
@@ -142,15 +157,34 @@ final class FaultContext {
         }));
     }
 
+    /** Whether it was possible. The node returns soon or after seconds. */
+    boolean crash(FaultKind kind, SimulatedNode node, boolean power) {
+        if (!node.up()) {
+            return false;
+        }
+        count(kind, node);
+        if (power) {
+            node.cutPower();
+        } else {
+            node.crash();
+        }
+        if (random.chance(0.5)) {
+            restart(node, 5, 300);
+        } else {
+            restart(node, 300, 5_000);
+        }
+        return true;
+    }
+
     void restart(SimulatedNode node, long soonestMillis, long latestMillis) {
         long delay = random.between(soonestMillis * MILLI, latestMillis * MILLI);
-        cluster.restartLater(node, delay, delay);
+        node.restartLater(delay, delay);
     }
 
     /**
      * The budget of faults, within which the cluster must stay safe and must recover afterwards. Crashes, network
-     * faults and slow disks are free. A replica may only lose state while all others run with all their state.
-     * Byzantine replicas may always lose theirs, and use up the budget of the others.
+     * faults and slow disks are free. A replica may only lose state while all others run with all their state, in the
+     * newest epoch. Byzantine replicas may always lose theirs, and use up the budget of the others.
      */
     boolean mayLoseState(SimulatedNode node) {
         if (cluster.byzantine.contains(node.number)) {
@@ -160,15 +194,21 @@ final class FaultContext {
             return false;
         }
         long settled = cluster.time.now() - ReplicaMonitor.SETTLING_NANOS;
-        return cluster.nodes.size() > 1
-                && cluster.nodes.stream().allMatch(other -> other == node || whole(other, settled));
+        Roster roster = cluster.epochs.newest().roster();
+        return roster.voters().size() > 1
+                && roster.members().stream()
+                        .allMatch(member -> member.node() == node.number
+                                || cluster.find(member.node())
+                                        .filter(other -> whole(other, settled))
+                                        .isPresent());
     }
 
     /** Whether {@code node} runs with all its state, on a disk that has not hung after {@code since}. */
     static boolean whole(SimulatedNode node, long since) {
         return node.up()
                 && !node.incarnation().crashArmed()
-                && node.monitor.intact()
+                && node.intact()
+                && !node.learnerWithLoss()
                 && node.disk.faults().unstalledSince(since)
                 && node.recoveryIsDurable()
                 && !node.disk.isCorrupt();

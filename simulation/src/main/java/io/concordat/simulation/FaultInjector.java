@@ -1,8 +1,8 @@
 package io.concordat.simulation;
 
+import io.concordat.change.GroupDefinition;
 import io.concordat.client.Administration;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.SimulatedCluster.SeededSettings;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.SimulationResult.InjectedFault;
 import io.concordat.simulation.internal.time.Incarnation;
@@ -10,7 +10,9 @@ import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which faults happen and when, and injects those of processes, clocks and clients. Each seed uses a part of
@@ -32,6 +34,7 @@ final class FaultInjector {
     private final List<SimulatedClient> clients;
     private final List<FaultKind> kinds = new ArrayList<>();
     private final long pace;
+    private final @Nullable ChangeFaults changes;
 
     FaultInjector(SimulatedCluster cluster, List<SimulatedClient> clients) {
         this.context = new FaultContext(cluster);
@@ -52,10 +55,15 @@ final class FaultInjector {
             kinds.add(allowed.get(random.below(allowed.size())));
         }
         pace = PACES[random.below(PACES.length)] * MILLI;
+        changes = cluster.changes.any() ? new ChangeFaults(context) : null;
     }
 
     FaultTally tally() {
         return context.tally;
+    }
+
+    Optional<ChangeFaults> changes() {
+        return Optional.ofNullable(changes);
     }
 
     List<InjectedFault> list() {
@@ -70,6 +78,9 @@ final class FaultInjector {
         }
         if (!kinds.isEmpty()) {
             next();
+        }
+        if (changes != null) {
+            changes.begin();
         }
     }
 
@@ -104,8 +115,8 @@ final class FaultInjector {
     /** Whether the fault was possible. */
     private boolean inject(FaultKind kind) {
         return switch (kind) {
-            case CRASH -> crash(kind, context.chooseNode(), false);
-            case POWERCUT -> crash(kind, context.chooseNode(), true);
+            case CRASH -> context.crash(kind, context.chooseNode(), false);
+            case POWERCUT -> context.crash(kind, context.chooseNode(), true);
             case CRASH_MID_STEP -> crashMidStep(kind, context.chooseNode(), false);
             case POWERCUT_MID_STEP -> crashMidStep(kind, context.chooseNode(), true);
             case POWERCUT_ALL, PAUSE_ALL, RESTART_STORM, PAUSE, LATE_TIMERS, CLOCK_JUMP, CLOCK_DRIFT ->
@@ -128,30 +139,12 @@ final class FaultInjector {
         };
     }
 
-    private boolean crash(FaultKind kind, SimulatedNode node, boolean power) {
-        if (!node.up()) {
-            return false;
-        }
-        context.count(kind, node);
-        if (power) {
-            node.cutPower();
-        } else {
-            node.crash();
-        }
-        if (random.chance(0.5)) {
-            context.restart(node, 5, 300);
-        } else {
-            context.restart(node, 300, 5_000);
-        }
-        return true;
-    }
-
     private boolean crashMidStep(FaultKind kind, SimulatedNode node, boolean power) {
         if (!node.up() || node.incarnation().crashArmed()) {
             return false;
         }
         // So few effects that some crashes happen while the node starts.
-        node.incarnation().crashAfter(random.nextLong(60), context.step(() -> crash(kind, node, power)));
+        node.incarnation().crashAfter(random.nextLong(60), context.step(() -> context.crash(kind, node, power)));
         return true;
     }
 
@@ -199,12 +192,15 @@ final class FaultInjector {
         long from = cluster.time.now();
         List<Incarnation> paused = cluster.incarnations();
         paused.forEach(each -> each.freezeUntil(from + nanos));
-        if (cluster.omitsPauses()) {
-            long undetected = cluster.electionNanos();
+        for (GroupDefinition group : cluster.epochs.newest().groups()) {
+            if (!cluster.omitsPauses(group.id())) {
+                continue;
+            }
+            long undetected = cluster.electionNanos(group.id());
             cluster.time.after(nanos - 1, null, Activity.CONTROL, () -> {
                 // A node that has restarted meanwhile was not paused.
                 if (paused.equals(cluster.incarnations())) {
-                    cluster.invariants.execution.pausedSince(from + undetected);
+                    cluster.invariantsOf(group.id()).execution.pausedSince(from + undetected);
                 }
             });
         }
@@ -221,7 +217,7 @@ final class FaultInjector {
     private boolean transferLeadership(FaultKind kind) {
         SimulatedNode successor = context.chooseNode();
         SimulatedClient operator = clients.get(random.below(clients.size()));
-        if (!operator.up()) {
+        if (!operator.up() || !operator.knows(successor.number)) {
             return false;
         }
         context.count(kind, successor);
@@ -234,11 +230,14 @@ final class FaultInjector {
     /**
      * The clients rest, each node writes a snapshot, and all nodes start again with other limits and another version of
      * the state machine. If one of them refuses that, because a command or a timer came after its snapshot, all return
-     * to the old ones.
+     * to the old ones. Files are only edited in epoch 0, before an administrator has asked for a change.
      */
     private boolean upgrade(FaultKind kind) {
         SimulatedClient operator = clients.get(random.below(clients.size()));
-        if (!operator.up() || cluster.upgrading() || !cluster.nodes.stream().allMatch(SimulatedNode::up)) {
+        if (!operator.up()
+                || cluster.upgrading()
+                || (changes != null && changes.begun())
+                || !cluster.nodes.stream().allMatch(SimulatedNode::up)) {
             return false;
         }
         context.count(kind);
@@ -303,6 +302,9 @@ final class FaultInjector {
     /** Ends all faults: links work, corrupt disks are replaced, and every node is started. */
     void end() {
         context.end();
+        if (changes != null) {
+            changes.end();
+        }
         network.healAll();
         for (SimulatedNode node : cluster.nodes) {
             node.clock.drift(0);

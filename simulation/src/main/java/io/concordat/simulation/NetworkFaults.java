@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.network.SimulatedLink;
 import io.concordat.simulation.internal.network.SimulatedNetwork;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 
@@ -13,17 +14,19 @@ final class NetworkFaults {
     private final FaultContext context;
     private final SimulatedNetwork network;
     private final RandomSource random;
-    private final int nodes;
+    /** The highest number that a node can have. */
+    private final int slots;
 
     NetworkFaults(FaultContext context) {
         this.context = context;
         this.network = context.cluster.network;
         this.random = context.random;
-        this.nodes = context.cluster.plan.nodes;
+        this.slots = context.cluster.machines.nodes();
     }
 
     /** Whether the fault was possible. */
     boolean inject(FaultKind kind) {
+        int nodes = context.cluster.nodes.size();
         return switch (kind) {
             case DROP -> disturb(kind, 1, 40, (link, percent) -> link.loss = percent / 100.0);
             case DUPLICATE -> disturb(kind, 1, 50, (link, percent) -> link.duplicate = percent / 100.0);
@@ -85,13 +88,21 @@ final class NetworkFaults {
         return true;
     }
 
+    /** As {@link #cut}, for the positions of the present nodes, from 1. Their numbers have gaps after changes. */
+    private boolean cutByPosition(BiPredicate<Integer, Integer> severed) {
+        List<Integer> nodes =
+                context.cluster.nodes.stream().map(node -> node.number).toList();
+        return cut((a, b) ->
+                nodes.contains(a) && nodes.contains(b) && severed.test(nodes.indexOf(a) + 1, nodes.indexOf(b) + 1));
+    }
+
     /** Every machine is on one of two sides; half of the time one side is a single node. */
     private boolean partition(FaultKind kind) {
         SimulatedNode single = context.chooseNode();
         boolean alone = random.chance(0.5);
         boolean[] side = new boolean[network.machines() + 1];
         for (int machine = 1; machine < side.length; machine++) {
-            side[machine] = alone && machine <= nodes ? machine == single.number : random.chance(0.5);
+            side[machine] = alone && machine <= slots ? machine == single.number : random.chance(0.5);
         }
         context.count(kind, single);
         return cut((a, b) -> side[a] != side[b]);
@@ -99,19 +110,20 @@ final class NetworkFaults {
 
     private boolean ring(FaultKind kind) {
         context.count(kind);
+        int nodes = context.cluster.nodes.size();
         if (nodes == 3) {
             // A ring of three is complete; without one edge it is a line.
             int end = 1 + random.below(3);
-            return cut((a, b) -> a <= nodes && b <= nodes && a != end && b != end);
+            return cutByPosition((a, b) -> a != end && b != end);
         }
-        return cut((a, b) -> a <= nodes && b <= nodes && Math.abs(a - b) != 1 && Math.abs(a - b) != nodes - 1);
+        return cutByPosition((a, b) -> Math.abs(a - b) != 1 && Math.abs(a - b) != nodes - 1);
     }
 
     private boolean bridge(FaultKind kind) {
         SimulatedNode middle = context.chooseNode();
         context.count(kind, middle);
-        int m = middle.number;
-        return cut((a, b) -> a <= nodes && b <= nodes && a != m && b != m && a % 2 != b % 2);
+        int m = context.cluster.nodes.indexOf(middle) + 1;
+        return cutByPosition((a, b) -> a != m && b != m && a % 2 != b % 2);
     }
 
     private boolean oneWay(FaultKind kind) {

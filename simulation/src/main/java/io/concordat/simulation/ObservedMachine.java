@@ -15,6 +15,7 @@ import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPo
 import io.concordat.simulation.internal.invariants.Invariants;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,10 @@ final class ObservedMachine implements StateMachine {
     private static final int ID_LENGTH = 8;
     private static final Bytes MACHINE = Bytes.utf8("m");
     private static final Bytes COUNTERS = Bytes.utf8("c");
+    /** What a state has seen last. Only the state itself can tell that, after a handover or a snapshot. */
+    private static final Bytes LAST_COMMAND = Bytes.utf8("last command");
+
+    private static final Bytes LAST_TIME = Bytes.utf8("last time");
     private static final Bytes SERVICES = Bytes.utf8("s");
     /** Of a command that no correct client has sent. */
     private static final long HOSTILE = -1;
@@ -42,15 +47,21 @@ final class ObservedMachine implements StateMachine {
     private int timers;
     private StateMachine machine;
     private final @Nullable Services services;
-    private final boolean newBuild;
+    private final int build;
+    private final long epoch;
     private @Nullable KeyedState counters;
+    private boolean called;
 
-    /** {@code newBuild}: it has other services or, without services, counts its calls in the state. */
+    /**
+     * @param build above 0 it has other services or, without services, counts its calls in the state
+     * @param epoch whose entries it may execute
+     */
     ObservedMachine(
-            Supplier<StateMachine> source, @Nullable Services services, boolean newBuild, ReplicaMonitor monitor) {
+            Supplier<StateMachine> source, @Nullable Services services, int build, long epoch, ReplicaMonitor monitor) {
         this.services = services;
         this.source = source;
-        this.newBuild = newBuild;
+        this.build = build;
+        this.epoch = epoch;
         this.machine = source.get();
         this.monitor = monitor;
         this.invariants = monitor.invariants();
@@ -59,8 +70,8 @@ final class ObservedMachine implements StateMachine {
 
     @Override
     public void open(KeyedState state) {
-        monitor.opened();
-        machine = invariants.machine.watch(node, source.get());
+        called = false;
+        machine = invariants.machine.watch(node, source.get(), epoch > 0);
         timerNanos = -1;
         machine.open(state.scoped(MACHINE));
         counters = state.scoped(COUNTERS);
@@ -71,20 +82,36 @@ final class ObservedMachine implements StateMachine {
 
     @Override
     public String version() {
-        if (services != null) {
-            return machine.version() + ", " + services.version();
+        return machine.version() + (services == null ? "" : ", " + services.version()) + ", build " + build;
+    }
+
+    private long stored(Bytes key, long absent) {
+        Bytes value = Objects.requireNonNull(counters, "opened").get(key);
+        return value == null ? absent : RegisterMachine.unsigned(value);
+    }
+
+    private void store(Bytes key, long value) {
+        Objects.requireNonNull(counters, "opened")
+                .put(key, new ByteWriter(8).u64(value).toBytes());
+    }
+
+    /** Begins each call that may write. */
+    private void enter(long clusterNanos) {
+        if (!called) {
+            called = true;
+            invariants.execution.opened(node, CommandPosition.indexOf(stored(LAST_COMMAND, 0)));
+            invariants.clients.opened(node, stored(LAST_TIME, -1));
         }
-        return newBuild ? machine.version() + " that counts" : machine.version();
+        store(LAST_TIME, clusterNanos);
+        invariants.execution.clusterTime(node, clusterNanos);
+        monitor.calls(epoch, clusterNanos);
     }
 
     /** Two replicas that execute one call under different versions have different states from then on. */
     private void count(String call) {
-        KeyedState state = counters;
-        if (newBuild && services == null && state != null) {
+        if (build > 0 && services == null) {
             Bytes key = Bytes.utf8(call);
-            Bytes before = state.get(key);
-            long calls = before == null ? 0 : RegisterMachine.unsigned(before);
-            state.put(key, new ByteWriter(8).u64(calls + 1).toBytes());
+            store(key, stored(key, 0) + build);
         }
     }
 
@@ -97,7 +124,10 @@ final class ObservedMachine implements StateMachine {
         CommandPosition position = new CommandPosition(index, offset++);
         long id = id(command.bytes());
         Bytes inner = withoutId(command.bytes());
-        invariants.execution.clusterTime(node, command.clusterNanos());
+        enter(command.clusterNanos());
+        monitor.executes(epoch, index, command.clientKey());
+        invariants.execution.follows(node, stored(LAST_COMMAND, 0), position);
+        store(LAST_COMMAND, position.order());
         invariants.execution.sessionCommand(node, command.session(), command.number(), index);
         invariants.clients.executes(command.session(), command.clusterNanos());
         if (services != null && forService(command.bytes())) {
@@ -181,7 +211,7 @@ final class ObservedMachine implements StateMachine {
 
     @Override
     public void expire(Expiry due) {
-        invariants.execution.clusterTime(node, due.clusterNanos());
+        enter(due.clusterNanos());
         invariants.execution.expires(node, due.clusterNanos(), nextDeadline());
         count("expire");
         if (services != null && services.nextDeadline() < machine.nextDeadline()) {
@@ -201,7 +231,7 @@ final class ObservedMachine implements StateMachine {
 
     @Override
     public void sessionEnded(Bytes session, Expiry at) {
-        invariants.execution.clusterTime(node, at.clusterNanos());
+        enter(at.clusterNanos());
         invariants.clients.ended(node, session);
         count("sessionEnded");
         machine.sessionEnded(session, new InnerExpiry(at));

@@ -6,6 +6,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.Handover;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -19,25 +20,25 @@ import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
-import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
-import io.concordat.protocol.SnapshotMark;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
-import io.concordat.simulation.internal.time.VirtualTime;
+import io.concordat.simulation.internal.invariants.ReplicationInvariants;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one replica over all its incarnations: its synced disk, its log and its role. It passes every step to the
+ * Follows one replica of one group over all its incarnations and epochs: its synced disk, its log and its role. It passes every step to the
  * invariants.
  */
 final class ReplicaMonitor implements DiskImage.Listener {
@@ -46,7 +47,10 @@ final class ReplicaMonitor implements DiskImage.Listener {
 
     static final long NEVER = Long.MIN_VALUE / 2;
 
+    final SentMessages messages;
     private final int node;
+    private final int group;
+    private final SimulatedWorld world;
     private final Invariants invariants;
     private final Tracer tracer;
     private final ByzantineAssignment byzantine;
@@ -56,22 +60,76 @@ final class ReplicaMonitor implements DiskImage.Listener {
     private final Set<Vote> votes = new HashSet<>();
     private final Map<Long, Hash> decisions = new HashMap<>();
 
+    private final TreeMap<Long, ObservedEpoch> epochs = new TreeMap<>();
+
     private @Nullable Protocol protocol;
+    /** Of the protocol that runs, or that ran last. */
+    private long epoch;
+
+    private @Nullable HandoverStep step;
     private Role role = Role.FOLLOWER;
     private long term;
     private int leader;
     private int maxBatch;
     private boolean recovering;
     private boolean undetectedRollback;
+    private long rollbackEpoch;
     private long recoveredAt = NEVER;
-    private @Nullable SnapshotMark state;
 
-    ReplicaMonitor(int node, Invariants invariants, Tracer tracer, ByzantineAssignment byzantine) {
+    ReplicaMonitor(int node, int group, SimulatedWorld world) {
         this.node = node;
-        this.invariants = invariants;
-        this.tracer = tracer;
-        this.byzantine = byzantine;
-        this.image = new DiskImage(SimulatedCluster.GROUP, this);
+        this.group = group;
+        this.world = world;
+        this.invariants = world.invariantsFor(node, group);
+        this.tracer = world.tracer;
+        this.byzantine = world.byzantine;
+        this.image = new DiskImage(group, this);
+        this.messages = new SentMessages(world, this);
+    }
+
+    int group() {
+        return group;
+    }
+
+    ObservedEpoch epoch(long number) {
+        return epochs.computeIfAbsent(number, n -> ObservedEpoch.of(world, invariants, group, n));
+    }
+
+    private ReplicationInvariants replication() {
+        return epoch(epoch).replication();
+    }
+
+    /** Empty unless the replica runs the protocol of that epoch. */
+    Optional<ReplicationInvariants> replicationOf(long number) {
+        return protocol != null && epoch == number ? Optional.of(replication()) : Optional.empty();
+    }
+
+    /** Whether it runs a protocol; a learner does not. */
+    boolean running() {
+        return protocol != null;
+    }
+
+    /** Null between handovers. */
+    @Nullable
+    HandoverStep handoverStep() {
+        return step;
+    }
+
+    private void reach(HandoverStep next) {
+        if (step != next && correct()) {
+            step = next;
+            trace("step", next.word());
+            world.reached(node, next);
+        }
+    }
+
+    /** Its signature of the handover is leaving. */
+    void signed() {
+        reach(HandoverStep.COLLECTING);
+    }
+
+    void trace(String what, String detail) {
+        tracer.line(node, what, group == SimulatedWorld.GROUP ? detail : "group=" + group + " " + detail);
     }
 
     int node() {
@@ -106,9 +164,13 @@ final class ReplicaMonitor implements DiskImage.Listener {
         return !byzantine.contains(node);
     }
 
-    /** Whether the replica runs, has all its promises, and has had them for a while. */
+    /** Whether the replica runs in the newest epoch, has all its promises, and has had them for a while. */
     boolean intact() {
-        return protocol != null && !undetectedRollback && !recovering && tracer.now() - recoveredAt > SETTLING_NANOS;
+        return protocol != null
+                && epoch == world.decisions.newest().epoch()
+                && !undetectedRollback
+                && !recovering
+                && tracer.now() - recoveredAt > SETTLING_NANOS;
     }
 
     /** When this incarnation last worked on a recovery, nanoseconds; {@link #NEVER} when it needed none. */
@@ -119,6 +181,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
     /** The disk was replaced by an older copy. Until the replica detects that, it lacks promises without recovery. */
     void rolledBack() {
         undetectedRollback = true;
+        rollbackEpoch = world.decisions.newest().epoch();
     }
 
     boolean undetectedRollback() {
@@ -129,50 +192,52 @@ final class ReplicaMonitor implements DiskImage.Listener {
     String describe() {
         return protocol == null
                 ? "not started"
-                : (undetectedRollback ? "rolled back without detecting it, " : "") + protocol.status();
+                : "epoch " + epoch + ", " + (undetectedRollback ? "rolled back without detecting it, " : "")
+                        + protocol.status();
     }
 
-    /** The process has ended. */
+    /** The process, or its epoch, has ended. */
     void ended() {
         protocol = null;
         role = Role.FOLLOWER;
+        step = null;
     }
 
-    /** {@code factory} for this node; the monitor sees every start and every step. */
-    ProtocolFactory observe(ProtocolFactory factory) {
-        return new ProtocolFactory.Forwarding(factory) {
-            @Override
-            public Protocol start(ProtocolStart start) {
-                ObservedProtocol observed = new ObservedProtocol(factory.start(start));
-                started(start, observed);
-                return observed;
-            }
-        };
+    /** The monitor sees every step of {@code running}, which has just started. */
+    Protocol observe(ProtocolStart start, Protocol running) {
+        ObservedProtocol observed = new ObservedProtocol(running);
+        started(start, observed);
+        return observed;
     }
 
     private void started(ProtocolStart start, Protocol running) {
         boolean stateLoss = start.recovery() instanceof Recovery.StateLoss;
         protocol = running;
+        if (epoch != start.context().epoch()) {
+            epoch = start.context().epoch();
+            votes.clear();
+            leader = 0;
+        }
+        replication().starts(node);
         role = running.status().role();
         term = start.hardState().term();
         if (!stateLoss) {
-            invariants.replication.hardStateFound(node, start.hardState());
+            replication().hardStateFound(node, start.hardState());
         }
         log.copyFrom(image.entries());
         decisions.clear();
         recovering = !(start.recovery() instanceof Recovery.Intact)
                 || !running.status().recovery().isEmpty();
-        undetectedRollback &= !stateLoss;
+        // The lost disk has promised nothing in a later epoch.
+        undetectedRollback &= !stateLoss && epoch <= rollbackEpoch;
         recoveredAt = NEVER;
         invariants.execution.startedFrom(node, start.executed());
-        invariants.replication.startedFrom(node, start.executed());
-        state = start.snapshot();
+        replication().startedFrom(node, start.executed());
         maxBatch = Batch.maxSize(start.limits());
         if (tracer.on()) {
-            tracer.line(
-                    node,
+            trace(
                     "start",
-                    start.recovery() + " hardState=" + start.hardState() + " tail="
+                    start.recovery() + " epoch=" + epoch + " hardState=" + start.hardState() + " tail="
                             + start.tail().index());
         }
     }
@@ -194,7 +259,6 @@ final class ReplicaMonitor implements DiskImage.Listener {
             } else if (effect instanceof Effect.Apply apply) {
                 applies(apply.entries());
             } else if (effect instanceof Effect.SwapState swap) {
-                state = swap.mark();
                 invariants.execution.startedFrom(node, swap.mark().index());
             } else if (effect instanceof Effect.ReportByzantine evidence) {
                 keepsEvidence(evidence);
@@ -216,9 +280,9 @@ final class ReplicaMonitor implements DiskImage.Listener {
             recoveredAt = tracer.now();
         }
         if (elected) {
-            invariants.replication.leads(node, term);
-            if (invariants.replication.logsPrecedeCommitment()) {
-                invariants.replication.elected(node, term, log);
+            replication().leads(node, term);
+            if (replication().logsPrecedeCommitment()) {
+                replication().elected(node, term, log);
             }
         }
     }
@@ -229,8 +293,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
             if (effect instanceof Effect.Send send && send.message() instanceof Vote vote && votes.add(vote)) {
                 Hash decided =
                         decisions.getOrDefault(vote.index(), image.digestOf(RecordKind.CERTIFICATE, vote.index()));
-                invariants.replication.votes(
-                        node, vote.index(), vote.statement().digest(), decided);
+                replication().votes(node, vote.index(), vote.statement().digest(), decided);
             }
         }
     }
@@ -238,19 +301,19 @@ final class ReplicaMonitor implements DiskImage.Listener {
     private void roleChanged(Effect.RoleChanged change, Event event) {
         role = change.role();
         if (change.term() > term && correct()) {
-            invariants.replication.viewReached(change.term());
+            replication().viewReached(change.term());
             byzantine.count(leader, Counts.DEPOSED);
         }
         leader = change.leader();
         term = change.term();
         if (tracer.on()) {
-            tracer.line(node, "role", role + " term=" + term + " leader=" + leader + " on " + event);
+            trace("role", role + " term=" + term + " leader=" + leader + " on " + event);
         }
     }
 
     private void keepsEvidence(Effect.ReportByzantine evidence) {
         if (!byzantine.contains(evidence.member())) {
-            invariants.replication.evidence(node, evidence.member(), evidence.reason());
+            replication().evidence(node, evidence.member(), evidence.reason());
         } else if (correct()) {
             byzantine.count(evidence.member(), Counts.CONTRADICTION);
         }
@@ -259,9 +322,9 @@ final class ReplicaMonitor implements DiskImage.Listener {
     private void writes(LogWrite write, boolean leading) {
         LogStart start = start(write);
         // A PBFT log holds decided entries only. No replica may remove them, primary or not, except for a snapshot.
-        boolean leads = invariants.replication.logsPrecedeCommitment() ? leading : start == null;
+        boolean leads = replication().logsPrecedeCommitment() ? leading : start == null;
         if (start != null) {
-            invariants.replication.logStarts(node, start, write, leads, invariants.execution.applied(node));
+            replication().logStarts(node, start, write, leads, invariants.execution.applied(node));
         }
         for (RecordOp op : write.ops()) {
             if (op instanceof RecordOp.Put put) {
@@ -269,7 +332,9 @@ final class ReplicaMonitor implements DiskImage.Listener {
                 if (kind == RecordKind.CERTIFICATE) {
                     decisions.put(put.key().index(), put.hash());
                 }
-                if ((kind == RecordKind.BATCH || kind == RecordKind.BODY) && correct()) {
+                if ((kind == RecordKind.BATCH || kind == RecordKind.BODY)
+                        && correct()
+                        && !isVoid(put.key().index())) {
                     invariants.execution.stored(put.key().index(), leader != 0 && !byzantine.contains(leader));
                 }
             }
@@ -277,22 +342,21 @@ final class ReplicaMonitor implements DiskImage.Listener {
                 boolean prefix = start != null
                         && delete.toExclusive() <= start.boundary().index() + 1;
                 if (!prefix) {
-                    invariants.replication.removed(node, leads, delete.from(), log.lastIndex());
+                    replication().removed(node, leads, delete.from(), log.lastIndex());
                 }
                 log.remove(delete.from(), delete.toExclusive());
             } else if (op instanceof RecordOp.Put put && put.key().kind() == RecordKind.BATCH) {
                 long index = put.key().index();
-                invariants.replication.removed(node, leads, index, log.lastIndex());
+                replication().removed(node, leads, index, log.lastIndex());
                 log.put(index, put.term(), put.hash());
-                invariants.replication.appended(node, index, put.term(), put.hash());
+                replication().appended(node, index, put.term(), put.hash());
             } else if (start != null) {
                 LogTail boundary = start.boundary();
                 log.startAfter(boundary.index(), boundary.term(), boundary.hash());
             }
         }
         if (tracer.on()) {
-            tracer.line(
-                    node,
+            trace(
                     "write",
                     "io=" + write.ioSeq() + " ops=" + write.ops().size() + " hardState=" + write.hardState() + " tail="
                             + write.tail());
@@ -312,16 +376,17 @@ final class ReplicaMonitor implements DiskImage.Listener {
         return null;
     }
 
-    /** The state machine starts again: from nothing, or from the state of a snapshot. */
-    void opened() {
-        SnapshotMark from = state;
-        invariants.execution.opened(node, from == null ? 0 : from.index());
-        invariants.clients.opened(node, from == null ? -1 : from.clusterNanos());
-    }
-
     private void applies(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             long index = entry.index();
+            replication().committed(node, index, entry.term(), entry.hash());
+            if (correct() && world.decisions.committed(group, epoch, entry)) {
+                invariants.execution.epochEnded(index);
+            }
+            if (isVoid(index)) {
+                trace("void", describe(entry));
+                continue;
+            }
             if (correct()) {
                 byzantine.executed();
                 invariants.execution.fits(entry.batch(), maxBatch);
@@ -333,16 +398,45 @@ final class ReplicaMonitor implements DiskImage.Listener {
                 invariants.clients.agreed(entry.batch().proposedNanos(), ofCorrectClients);
                 invariants.execution.paced(index, entry.batch().proposedNanos());
             }
-            entry.batch().bundles().forEach(bundle -> invariants.execution.signed(node, index, bundle));
-            invariants.replication.committed(node, index, entry.term(), entry.hash());
-            if (invariants.replication.logsPrecedeCommitment()) {
-                invariants.replication.executed(node, index, entry.hash());
+            entry.batch()
+                    .bundles()
+                    .forEach(bundle -> invariants.execution.signed(
+                            node,
+                            index,
+                            bundle,
+                            bundle.isChange()
+                                    ? epoch(epoch).changers()
+                                    : epoch(epoch).clients()));
+            if (replication().logsPrecedeCommitment()) {
+                replication().executed(node, index, entry.hash());
                 invariants.execution.durable(node, index, entry.hash(), image.hashAt(index));
             }
             invariants.execution.executes(node, index);
             if (tracer.on()) {
-                tracer.line(node, "apply", describe(entry));
+                trace("apply", describe(entry));
             }
+            if (index == world.decisions.lastIndex(group, epoch)) {
+                reach(HandoverStep.SIGNING);
+            } else if (index > world.decisions.boundary(group, epoch).index() + 1) {
+                step = null;
+            }
+        }
+    }
+
+    private boolean isVoid(long index) {
+        return index > world.decisions.lastIndex(group, epoch);
+    }
+
+    /** The machine that was made for {@code ofEpoch} is called. */
+    void calls(long ofEpoch, long clusterNanos) {
+        if (correct()) {
+            world.decisions.calls(node, group, ofEpoch, clusterNanos);
+        }
+    }
+
+    void executes(long ofEpoch, long index, Bytes clientKey) {
+        if (correct()) {
+            world.decisions.executes(node, group, ofEpoch, index, clientKey);
         }
     }
 
@@ -356,19 +450,43 @@ final class ReplicaMonitor implements DiskImage.Listener {
     void executed(CommandPosition position, long id, Bytes command, Bytes reply) {
         invariants.clients.replied(position, command, reply);
         if (tracer.on()) {
-            tracer.line(node, "execute", position + " id=" + id + " " + command + " -> " + reply);
+            trace("execute", position + " id=" + id + " " + command + " -> " + reply);
         }
     }
 
     @Override
     public void hardState(HardState next) {
-        invariants.replication.hardStateSynced(node, next);
+        epoch(image.epoch()).replication().hardStateSynced(node, next);
     }
 
     @Override
     public void entry(long index, long entryTerm, Hash hash) {
-        invariants.replication.appended(node, index, entryTerm, hash);
-        invariants.replication.synced(node, index, entryTerm, hash);
+        ReplicationInvariants replication = epoch(image.epoch()).replication();
+        replication.appended(node, index, entryTerm, hash);
+        replication.synced(node, index, entryTerm, hash);
+    }
+
+    @Override
+    public void switching() {
+        ended();
+        reach(HandoverStep.SWITCHING);
+    }
+
+    @Override
+    public void entered(long next) {
+        if (step == HandoverStep.SWITCHING) {
+            step = null;
+            if (world.decisions.configuration(next).roster().voter(node).isPresent()) {
+                reach(HandoverStep.SETTLING);
+            }
+        }
+    }
+
+    @Override
+    public void certificate(Handover handover) {
+        if (correct()) {
+            world.decisions.certified(node, handover);
+        }
     }
 
     @Override
@@ -400,6 +518,21 @@ final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public int servingLeader() {
+            return inner.servingLeader();
+        }
+
+        @Override
+        public long catchUpIndex() {
+            return inner.catchUpIndex();
+        }
+
+        @Override
+        public void keepLogAfter(long index) {
+            inner.keepLogAfter(index);
+        }
+
+        @Override
         public Relevance relevance() {
             return inner.relevance();
         }
@@ -407,21 +540,6 @@ final class ReplicaMonitor implements DiskImage.Listener {
         @Override
         public long proposableTime(long now) {
             return inner.proposableTime(now);
-        }
-    }
-
-    /** A trace with the virtual time filled in. */
-    record Tracer(Trace trace, VirtualTime time) {
-        long now() {
-            return time.now();
-        }
-
-        boolean on() {
-            return trace.on();
-        }
-
-        void line(int process, String what, String detail) {
-            trace.line(time.now(), process, what, detail);
         }
     }
 }

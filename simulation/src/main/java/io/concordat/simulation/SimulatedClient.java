@@ -6,7 +6,6 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClientSetup;
 import io.concordat.client.ClusterClient;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -14,6 +13,7 @@ import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.SimulatedServiceClient;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +43,8 @@ final class SimulatedClient {
     private static final long FIRST_LEADER = 4_000 * MILLI;
 
     private final SimulatedCluster cluster;
+    private final int group;
+    private final Invariants invariants;
     private final int machine;
     private final boolean small;
     private final ClientBehaviour behaviour;
@@ -75,24 +76,33 @@ final class SimulatedClient {
     }
 
     /**
-     * All clients of {@code cluster}.
+     * All clients of group 0.
      *
      * @param behaviours one for each client
      */
     static List<SimulatedClient> all(SimulatedCluster cluster, Tally tally, Supplier<ClientBehaviour> behaviours) {
         List<SimulatedClient> clients = new ArrayList<>();
         for (int i = 0; i < cluster.plan.clients; i++) {
-            clients.add(new SimulatedClient(cluster, i, tally, behaviours.get()));
+            clients.add(new SimulatedClient(cluster, SimulatedCluster.GROUP, i, tally, behaviours.get()));
         }
         return clients;
     }
 
-    private SimulatedClient(SimulatedCluster cluster, int number, Tally tally, ClientBehaviour behaviour) {
+    /** The one client of another group. It has the key of the first client of group 0. */
+    static SimulatedClient ofGroup(SimulatedCluster cluster, int group, Tally tally) {
+        return new SimulatedClient(cluster, group, 0, tally, ClientBehaviour.CORRECT);
+    }
+
+    private SimulatedClient(SimulatedCluster cluster, int group, int number, Tally tally, ClientBehaviour behaviour) {
+        this.group = group;
+        this.invariants = cluster.invariantsOf(group);
         this.cluster = cluster;
         this.behaviour = behaviour;
         // The last client neither floods nor stops reading: it must be served beside the others.
         this.small = number > 0 && number == cluster.plan.clients - 1;
-        this.machine = cluster.plan.nodes + 1 + number;
+        this.machine = group == SimulatedCluster.GROUP
+                ? cluster.machines.client(number)
+                : cluster.machines.clientOfGroup(group);
         this.tally = tally;
         this.random = cluster.random.split();
         this.clock = new NodeClock(cluster.time, random.nextLong() >>> 4);
@@ -102,6 +112,27 @@ final class SimulatedClient {
         this.readsFromAnyNode = random.chance(0.5);
         this.incarnation = new Incarnation(machine, 0, name());
         incarnation.end();
+        cluster.epochs.onInForce(configuration -> replaceUselessFiles());
+    }
+
+    /** A client that knows no remaining member needs new files, and a restart. */
+    private void replaceUselessFiles() {
+        if (up() && !cluster.epochs.leadsToCluster(client().history())) {
+            crash(MILLI);
+        }
+    }
+
+    int group() {
+        return group;
+    }
+
+    boolean knows(int node) {
+        return client().nodes().contains(node);
+    }
+
+    private static int anyMember(ClusterClient client, RandomSource random) {
+        List<Integer> members = client.allMembers();
+        return members.get(random.below(members.size()));
     }
 
     private String name() {
@@ -130,39 +161,30 @@ final class SimulatedClient {
         inFlight = 0;
         session = null;
         opening = false;
-        Signer signer = cluster.plan.signatures.signer(machine);
-        Bytes key = signer.publicKey();
-        client = new ClusterClient(new ClientSetup(
-                cluster.context.cluster(),
-                SimulatedCluster.GROUP,
-                IntStream.rangeClosed(1, cluster.plan.nodes).boxed().toList(),
+        Signer key =
+                cluster.plan.signatures.signer(group == SimulatedCluster.GROUP ? machine : cluster.machines.client(0));
+        client = cluster.newClient(
+                cluster.network.dialer(machine, next, key.publicKey()),
                 key,
-                signer,
-                cluster.network.dialer(machine, next, key),
+                group,
                 new SimulatedRuntime(cluster.time, next, clock, random.split()),
-                task -> cluster.time.after(1 + random.nextLong(20_000), next, Activity.WORKLOAD, task),
-                cluster.limits,
-                ClientSetup.Timeouts.DEFAULTS,
-                cluster.plan.protocol.replies()));
-        if (cluster.services) {
+                task -> cluster.time.after(1 + random.nextLong(20_000), next, Activity.WORKLOAD, task));
+        if (cluster.services && group == SimulatedCluster.GROUP) {
             services = new SimulatedServiceClient(
-                    client,
-                    next.toString(),
-                    cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT),
-                    cluster.invariants.locks);
+                    client, next.toString(), cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT), invariants.locks);
         }
         tick();
     }
 
     /** How many events of its session it has not received. */
     long missingEvents() {
-        return session == null || !session.usable() ? 0 : cluster.invariants.clients.undelivered(session.id());
+        return session == null || !session.usable() ? 0 : invariants.clients.undelivered(session.id());
     }
 
     void crash(long downNanos) {
         Incarnation dying = incarnation;
         if (session != null) {
-            cluster.invariants.clients.orphaned(session.id(), timeToLive);
+            invariants.clients.orphaned(session.id(), timeToLive);
         }
         dying.end();
         cluster.network.clientGone(dying);
@@ -234,7 +256,7 @@ final class SimulatedClient {
         for (int i = 0; i < burst; i++) {
             long timeout = random.between(300, 5_000) * MILLI + travelling();
             if (random.chance(0.05)) {
-                compareState(1 + random.below(cluster.plan.nodes), index -> {});
+                compareState(anyMember(client(), random), index -> {});
             } else if (random.chance(reads)) {
                 read(timeout, outcome -> {});
             } else {
@@ -267,7 +289,7 @@ final class SimulatedClient {
                 return;
             }
             if (!cluster.byzantine.contains(node)) {
-                cluster.invariants.replication.root(
+                invariants.root(
                         node,
                         status.getStateIndex(),
                         Bytes.wrap(status.getStateHash().toByteArray()));
@@ -298,7 +320,7 @@ final class SimulatedClient {
             if (outcome instanceof Outcome.Reply reply) {
                 replied(id, begun, reply.bytes());
             } else if (outcome instanceof Outcome.Refused refused) {
-                cluster.invariants.clients.refused(id);
+                invariants.clients.refused(id);
                 if (refused.code().startsWith("SESSION")) {
                     session = null;
                 }
@@ -310,13 +332,13 @@ final class SimulatedClient {
     private long begin() {
         inFlight++;
         tally.asked++;
-        return cluster.invariants.clients.begins();
+        return invariants.clients.begins();
     }
 
     private void finish(Supplier<String> what, long sentAt, Outcome outcome) {
         inFlight--;
         if (small && cluster.onlyClientFaults() && sentAt > FIRST_LEADER) {
-            cluster.invariants.clients.served(what.get(), outcome, cluster.time.now() - sentAt - travelling());
+            invariants.clients.served(what.get(), outcome, cluster.time.now() - sentAt - travelling());
         }
         if (cluster.tracer.on()) {
             cluster.tracer.line(machine, "answer", what.get() + " -> " + outcome);
@@ -335,23 +357,23 @@ final class SimulatedClient {
             ByteReader in = new ByteReader(reply);
             CommandPosition position = new CommandPosition(in.u64(), in.u32());
             Bytes result = in.raw(in.remaining());
-            cluster.invariants.clients.answered(() -> "command " + id, begun, position.order(), false);
-            Bytes executed = cluster.invariants.execution.resultAt(position);
+            invariants.clients.answered(() -> "command " + id, begun, position.order(), false);
+            Bytes executed = invariants.execution.resultAt(position);
             if (!result.equals(executed)) {
-                cluster.invariants.checks.violated(
+                invariants.checks.violated(
                         "reply-was-executed",
                         "command " + id + " got " + result + " from " + position + ", where the result was "
                                 + executed);
             }
         } catch (MalformedException e) {
-            cluster.invariants.checks.violated("reply-well-formed", "command " + id + ": " + reply);
+            invariants.checks.violated("reply-well-formed", "command " + id + ": " + reply);
         }
     }
 
     void read(long timeoutNanos, Consumer<Outcome> then) {
         Bytes query = cluster.plan.workload.query().next(random);
-        cluster.invariants.clients.asks(query);
-        int node = readsFromAnyNode && random.chance(0.5) ? 1 + random.below(cluster.plan.nodes) : 0;
+        invariants.clients.asks(query);
+        int node = readsFromAnyNode && random.chance(0.5) ? anyMember(client(), random) : 0;
         long begun = begin();
         long sentAt = cluster.time.now();
         behaviour
@@ -359,7 +381,7 @@ final class SimulatedClient {
                 .whenComplete((outcome, failure) -> {
                     finish(() -> "query " + query, sentAt, outcome);
                     if (node == 0) { // a read at a chosen node ends with its connection
-                        cluster.invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
+                        invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
                     }
                     if (outcome instanceof Outcome.Reply reply) {
                         answered(query, begun, reply.bytes());
@@ -372,10 +394,10 @@ final class SimulatedClient {
         try {
             ByteReader in = new ByteReader(answer);
             long index = in.u64();
-            cluster.invariants.clients.answered(() -> "query " + query, begun, CommandPosition.afterBatch(index), true);
-            cluster.invariants.clients.read(index, query, in.raw(in.remaining()));
+            invariants.clients.answered(() -> "query " + query, begun, CommandPosition.afterBatch(index), true);
+            invariants.clients.read(index, query, in.raw(in.remaining()));
         } catch (MalformedException e) {
-            cluster.invariants.checks.violated("reply-well-formed", "query " + query + ": " + answer);
+            invariants.checks.violated("reply-well-formed", "query " + query + ": " + answer);
         }
     }
 
@@ -406,7 +428,7 @@ final class SimulatedClient {
         @Override
         public void event(long number, Bytes event) {
             if (of != null) {
-                cluster.invariants.clients.delivered(of.id(), number, event);
+                invariants.clients.delivered(of.id(), number, event);
             }
         }
 
@@ -468,18 +490,12 @@ final class SimulatedClient {
                     cluster.byzantine.scope(machine));
             cluster.network.denyAdministration(machine);
             NodeClock clock = new NodeClock(cluster.time, random.nextLong() >>> 4);
-            this.client = new ClusterClient(new ClientSetup(
-                    cluster.context.cluster(),
-                    SimulatedCluster.GROUP,
-                    IntStream.rangeClosed(1, cluster.plan.nodes).boxed().toList(),
-                    key.publicKey(),
-                    key,
+            this.client = cluster.newClient(
                     dialer,
+                    key,
+                    SimulatedCluster.GROUP,
                     new SimulatedRuntime(cluster.time, incarnation, clock, random.split()),
-                    Runnable::run,
-                    cluster.limits,
-                    ClientSetup.Timeouts.DEFAULTS,
-                    cluster.plan.protocol.replies()));
+                    Runnable::run);
             tick();
         }
 
@@ -501,7 +517,7 @@ final class SimulatedClient {
 
         private void act() {
             Duration timeout = Duration.ofMillis(random.between(100, 2_000));
-            int node = 1 + random.below(cluster.plan.nodes);
+            int node = anyMember(client, random);
             ClientSession open = session;
             CompletableFuture<?> unused;
             switch (random.below(10)) {

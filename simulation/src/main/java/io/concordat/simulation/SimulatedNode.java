@@ -1,24 +1,37 @@
 package io.concordat.simulation;
 
+import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Role;
+import io.concordat.protocol.ProtocolFactory;
+import io.concordat.protocol.ProtocolStart;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
+import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
-import io.concordat.simulation.internal.invariants.Invariants;
+import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One machine: its clock and disk, and its process from start to crash to start. */
 final class SimulatedNode {
@@ -28,22 +41,37 @@ final class SimulatedNode {
     final int number;
     final NodeClock clock;
     final SimulatedDisk disk;
+    final NodeFiles files;
+    /** Of group 0. */
     final ReplicaMonitor monitor;
-    private final SimulatedCluster cluster;
-    private final Invariants invariants;
+
+    private final List<ReplicaMonitor> monitors = new ArrayList<>();
+    private final SimulatedWorld world;
     private final boolean byzantine;
     private Incarnation incarnation;
+    private @Nullable SimulatedEpochHost epochs;
+    private @Nullable ReplicaHost host;
     private boolean mayFail;
+    private boolean destroyed;
+    private boolean lossAsLearner;
 
-    SimulatedNode(int number, SimulatedCluster cluster) {
+    /** @param history in the files with which it is set up */
+    SimulatedNode(int number, SimulatedWorld world, EpochHistory history) {
         this.number = number;
-        this.cluster = cluster;
-        this.clock = new NodeClock(cluster.time, cluster.random.nextLong() >>> 4);
-        clock.late(cluster.plan.lateNanos);
-        this.invariants = cluster.invariantsFor(number);
-        this.byzantine = cluster.byzantine.contains(number);
-        this.monitor = new ReplicaMonitor(number, invariants, cluster.tracer, cluster.byzantine);
-        this.disk = new SimulatedDisk(cluster.time, cluster.random.split(), cluster.plan.sync, monitor.image());
+        this.world = world;
+        this.clock = new NodeClock(world.time, world.random.nextLong() >>> 4);
+        clock.late(world.plan.lateNanos);
+        this.files = new NodeFiles(number, world.plan.signatures, history);
+        this.byzantine = world.byzantine.contains(number);
+        for (int group = 0; group < world.possibleGroups(); group++) {
+            monitors.add(new ReplicaMonitor(number, group, world));
+        }
+        this.monitor = monitors.get(SimulatedWorld.GROUP);
+        this.disk = new SimulatedDisk(
+                world.time,
+                world.random.split(),
+                world.plan.sync,
+                DiskImage.all(monitors.stream().map(ReplicaMonitor::image).toList()));
         this.incarnation = new Incarnation(number, 0, name());
         incarnation.end();
     }
@@ -62,7 +90,88 @@ final class SimulatedNode {
 
     /** For reports. */
     String role() {
-        return up() ? monitor.role().name().toLowerCase(Locale.ROOT) : "down";
+        if (!up()) {
+            return "down";
+        }
+        return votes() || monitor.running() ? monitor.role().name().toLowerCase(Locale.ROOT) : "learner";
+    }
+
+    ReplicaMonitor monitor(int group) {
+        return monitors.get(group);
+    }
+
+    private Stream<ReplicaMonitor> hosted() {
+        return monitors.stream().limit(world.decisions.newest().groups().size());
+    }
+
+    /** In the newest epoch. */
+    boolean votes() {
+        return world.decisions.newest().roster().voter(number).isPresent();
+    }
+
+    /** Whether it runs and, as a voter, has had all its promises for a while, in the newest epoch of all groups. */
+    boolean intact() {
+        return up() && (!votes() || hosted().allMatch(ReplicaMonitor::intact));
+    }
+
+    /** If it restarts during the change that promotes it, it is a voter that needs a recovery. */
+    boolean learnerWithLoss() {
+        return lossAsLearner && !votes();
+    }
+
+    /** The disk may have lost its last records. */
+    void damaged() {
+        lossAsLearner |= !votes();
+    }
+
+    /** The disk is empty, or an older copy. */
+    void lostState() {
+        damaged();
+        monitors.forEach(each -> each.invariants().replications().forEach(epoch -> epoch.stateLost(number)));
+    }
+
+    void rolledBack() {
+        if (votes()) {
+            hosted().forEach(ReplicaMonitor::rolledBack);
+        }
+    }
+
+    boolean undetectedRollback() {
+        return monitors.stream().anyMatch(ReplicaMonitor::undetectedRollback);
+    }
+
+    /** Whether its transport lets {@code other} connect. */
+    boolean admits(int other) {
+        return epochs != null && epochs.admits(other);
+    }
+
+    /** Whether all its groups have entered {@code epoch} and, after a change, executed a committed entry of it. */
+    boolean runsIn(long epoch) {
+        return epoch == 0 || (up() && epochs != null && epochs.settledEpoch() == epoch);
+    }
+
+    /** For reports. */
+    String describe(int group) {
+        return "knows epoch " + files.history().epoch() + ", " + monitor(group).describe();
+    }
+
+    /** A handshake has brought these certificates. */
+    void learn(EpochUpdate update) {
+        ReplicaHost running = host;
+        if (running != null) {
+            world.time.after(1_000, incarnation, Activity.CONNECT, () -> running.learn(update));
+        }
+    }
+
+    /** The factory for all groups in {@code configuration}. Their monitors see every start and every step. */
+    ProtocolFactory observe(Configuration configuration) {
+        ProtocolFactory factory = Configurations.protocol(world.plan, configuration);
+        return new ProtocolFactory.Forwarding(factory) {
+            @Override
+            public Protocol start(ProtocolStart start) {
+                return monitor(start.context().group()).observe(start, factory.start(start));
+            }
+        };
     }
 
     boolean follows() {
@@ -74,15 +183,21 @@ final class SimulatedNode {
      * and slow disks take their time: a restart in between would need another recovery.
      */
     boolean recoveryIsDurable() {
-        long recovered = monitor.recoveredAt();
-        return recovered == ReplicaMonitor.NEVER || disk.markedSince(SimulatedCluster.GROUP, recovered);
+        return hosted().allMatch(each ->
+                each.recoveredAt() == ReplicaMonitor.NEVER || disk.markedSince(each.group(), each.recoveredAt()));
     }
 
     /** Prepares the disk, as {@code init} does once for a cluster. */
     void format() {
         Incarnation formatting = new Incarnation(number, 0, name());
         try (OpenDisk open = disk.open(formatting)) {
-            RecordLog.format(open, cluster.context, cluster.genesis, number);
+            for (GroupDefinition group : world.first().groups()) {
+                RecordLog.format(
+                        open,
+                        new GroupContext(world.context.cluster(), group.id(), 0),
+                        world.first().membership(),
+                        number);
+            }
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
@@ -91,75 +206,76 @@ final class SimulatedNode {
 
     /** Starts a new incarnation unless one is running. */
     void start() {
-        if (incarnation.alive()) {
+        if (incarnation.alive() || destroyed) {
             return;
         }
+        host = null;
+        epochs = null;
         Incarnation next = new Incarnation(number, incarnation.number() + 1, name());
         incarnation = next;
         mayFail = byzantine || disk.faults().failNextSync;
-        cluster.time.after(0, next, Activity.CONTROL, () -> boot(next));
+        world.time.after(0, next, Activity.CONTROL, () -> boot(next));
+    }
+
+    /** Starts again after a random time between the two; harmless if it runs by then. */
+    void restartLater(long soonest, long latest) {
+        world.time.after(world.restartDelay(soonest, latest), null, Activity.CONTROL, () -> {
+            disk.faults().full = false;
+            start();
+        });
     }
 
     private void boot(Incarnation next) {
         try {
             OpenDisk open = disk.open(next);
-            ReplicaHost.start(cluster.byzantine.host(number, setup(next, open)));
+            SimulatedEpochHost parts = new SimulatedEpochHost(world, this, lasting(next, open));
+            epochs = parts;
+            host = ReplicaHost.start(parts.newest(), parts);
             open.opened();
         } catch (IOException | StartRefused e) {
             if (mayFail) {
-                cluster.restartLater(this, 100_000_000, 2_000_000_000);
+                restartLater(100_000_000, 2_000_000_000);
             } else if (!disk.isCorrupt() && !disk.faults().full && !refusesUpgrade(e)) {
-                cluster.invariants.checks.violated("node-starts", name() + " refuses to start: " + e.getMessage());
+                world.invariants.checks.violated("node-starts", name() + " refuses to start: " + e.getMessage());
             }
-            if (cluster.tracer.on()) {
-                cluster.tracer.line(number, "refused", String.valueOf(e.getMessage()));
+            if (world.tracer.on()) {
+                world.tracer.line(number, "refused", String.valueOf(e.getMessage()));
             }
             next.end();
-            monitor.ended();
+            monitors.forEach(ReplicaMonitor::ended);
         }
     }
 
     private boolean refusesUpgrade(Exception e) {
-        return cluster.upgrading()
+        return world.upgrading()
                 && e instanceof StartRefused refused
                 && refused.code() == ErrorCode.WRONG_CONFIGURATION;
     }
 
-    private HostSetup setup(Incarnation next, OpenDisk open) {
-        ObservedMachine machine = new ObservedMachine(
-                cluster.plan.workload.machine(), cluster.newServices(), cluster.newBuild(), monitor);
-        return new HostSetup(
-                number,
-                cluster.context.cluster(),
-                cluster.genesis,
-                true,
-                cluster.settings,
-                cluster.nodeLimits(),
-                monitor.observe(cluster.plan.protocol),
-                List.of(new HostSetup.HostedGroup(SimulatedCluster.GROUP, "main", machine)),
+    private SimulatedEpochHost.Lasting lasting(Incarnation next, OpenDisk open) {
+        return new SimulatedEpochHost.Lasting(
                 open,
-                cluster.network.transport(number, next),
-                new SimulatedRuntime(cluster.time, next, clock, cluster.random.split()),
-                cluster.plan.signatures.signer(number),
-                byzantine ? cluster.plan.signatures.verifier() : new CountingVerifier(),
+                world.network.transport(number, next),
+                new SimulatedRuntime(world.time, next, clock, world.random.split()),
+                byzantine ? world.plan.signatures.verifier() : new CountingVerifier(),
                 new Facts(next));
     }
 
     /** One message must not cost more signature checks than the longest correct one, or it keeps others waiting. */
     private final class CountingVerifier implements Verifier {
-        private final Verifier verifier = cluster.plan.signatures.verifier();
+        private final Verifier verifier = world.plan.signatures.verifier();
         private long event;
         private int checks;
 
         @Override
         public boolean verify(Bytes publicKey, Bytes message, Bytes signature) {
-            if (cluster.genesis.clientKeys().contains(publicKey)) {
+            if (world.decisions.isClient(publicKey)) {
                 return verifier.verify(publicKey, message, signature); // the limit of a batch bounds these
             }
-            checks = cluster.time.events() == event ? checks + 1 : 1;
-            event = cluster.time.events();
+            checks = world.time.events() == event ? checks + 1 : 1;
+            event = world.time.events();
             if (checks == MAX_CHECKS) {
-                cluster.invariants.checks.violated(
+                world.invariants.checks.violated(
                         "few-signatures-per-message", name() + " checks " + checks + " signatures at once");
             }
             return verifier.verify(publicKey, message, signature);
@@ -174,25 +290,43 @@ final class SimulatedNode {
     /** SIGKILL. */
     void crash() {
         if (incarnation.alive()) {
-            end("crash");
+            end(false);
             disk.processDied();
-            cluster.network.processDied(number);
+            world.network.processDied(number);
         }
     }
 
     /** The machine loses its power, whether or not a process runs on it. */
     void cutPower() {
-        end("powercut");
+        end(true);
         disk.powerCut();
-        cluster.network.powerLost(number);
+        world.network.powerLost(number);
     }
 
-    private void end(String how) {
-        if (cluster.tracer.on()) {
-            cluster.tracer.line(number, how, "role=" + role() + " term=" + monitor.term());
+    /** The machine of a removed member is gone for good. */
+    void destroy(boolean power) {
+        world.tracer.line(number, "destroyed", "");
+        destroyed = true;
+        if (power) {
+            cutPower();
+        } else {
+            crash();
+        }
+    }
+
+    private void end(boolean power) {
+        if (world.tracer.on()) {
+            world.tracer.line(number, power ? "powercut" : "crash", "role=" + role() + " term=" + monitor.term());
+        }
+        if (up() && !byzantine && !destroyed) {
+            monitors.stream()
+                    .map(ReplicaMonitor::handoverStep)
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .forEach(step -> world.tally.countInHandovers(FaultTally.crashIn(step, power), 1));
         }
         incarnation.end();
-        monitor.ended();
+        monitors.forEach(ReplicaMonitor::ended);
     }
 
     private final class Facts implements HostSetup.NodeFacts {
@@ -214,13 +348,13 @@ final class SimulatedNode {
 
         @Override
         public boolean sync() {
-            return cluster.plan.sync;
+            return world.plan.sync;
         }
 
         @Override
         public void refused(int member, String why) {
             if (!byzantine) {
-                cluster.byzantine.count(member, Counts.REFUSED);
+                world.byzantine.count(member, Counts.REFUSED);
             }
         }
 
@@ -230,11 +364,11 @@ final class SimulatedNode {
                 return;
             }
             if (!mayFail) {
-                cluster.invariants.checks.violated("node-stays-up", name() + " stopped itself: " + reason);
+                world.invariants.checks.violated("node-stays-up", name() + " stopped itself: " + reason);
             }
             // The program exits at once; an operator or a supervisor restarts it.
-            cluster.time.after(0, of, Activity.CONTROL, SimulatedNode.this::crash);
-            cluster.restartLater(SimulatedNode.this, 100_000_000, 2_000_000_000);
+            world.time.after(0, of, Activity.CONTROL, SimulatedNode.this::crash);
+            restartLater(100_000_000, 2_000_000_000);
         }
     }
 }

@@ -4,10 +4,13 @@ import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.simulation.SimulatedClient.ClientBehaviour;
+import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.Shrinker;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -16,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A replicated state machine under seeded faults. See the package description for an example.
@@ -36,7 +40,10 @@ public final class Simulation {
         this.lastSeed = lastSeed;
     }
 
-    /** Three nodes, three clients, 20 s of all faults, the simulator's own state machine, seeds 1 to 10. */
+    /**
+     * Three nodes, three clients, 20 s of all faults without changes of the cluster, the simulator's own state machine,
+     * seeds 1 to 10.
+     */
     public static Simulation of(ProtocolFactory protocol) {
         return new Simulation(new SimulationPlan(protocol), 1, 10);
     }
@@ -83,9 +90,41 @@ public final class Simulation {
         return changed(p -> p.nanos = virtual.toNanos());
     }
 
-    /** {@code all}, {@code none}, or names with commas between them, as on the command line. */
+    /**
+     * {@code all}, {@code none}, or names with commas between them, as on the command line. With {@code all}, an
+     * administrator also changes the cluster in most seeds; with {@code changes} or {@code all,changes}, in every seed.
+     */
     public Simulation faults(String names) {
-        return changed(p -> p.faults = FaultKind.parse(names));
+        FaultSelection selection = FaultSelection.parse(names);
+        return changed(p -> {
+            p.faults = selection.faults();
+            p.changes = selection.changes();
+            p.changesInEverySeed = selection.named();
+        });
+    }
+
+    /** The names of the faults and changes that this simulation injects. */
+    public List<String> faultNames() {
+        return Stream.concat(
+                        plan.faults.stream().map(FaultKind::word),
+                        plan.possibleChanges().stream().map(ChangeKind::word))
+                .toList();
+    }
+
+    /**
+     * What {@code report} of this simulation lacks in {@link FaultTally#handovers}: void entries, and
+     * the selected crashes in each step. A campaign of hundreds of seeds has them all.
+     */
+    public List<String> missingInHandovers(SimulationReport report) {
+        List<String> expected = new ArrayList<>();
+        if (!plan.possibleChanges().isEmpty()) {
+            expected.add(FaultTally.VOID_ENTRIES);
+            for (boolean power : HandoverCrashes.selected(plan)) {
+                Arrays.stream(HandoverStep.values()).forEach(step -> expected.add(FaultTally.crashIn(step, power)));
+            }
+        }
+        expected.removeAll(report.faults().handovers().keySet());
+        return expected;
     }
 
     /** Leaves out all faults but those with these numbers, which {@link SimulationResult#faultList} names. */

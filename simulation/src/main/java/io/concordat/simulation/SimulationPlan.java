@@ -14,6 +14,8 @@ final class SimulationPlan implements Cloneable {
     int clients = 3;
     long nanos = 20_000_000_000L;
     Set<FaultKind> faults = FaultKind.ALL;
+    Set<ChangeKind> changes = Set.of();
+    boolean changesInEverySeed;
     /** By number; null for all. */
     @Nullable
     Set<Integer> onlyFaults;
@@ -37,6 +39,15 @@ final class SimulationPlan implements Cloneable {
 
     SimulationPlan(ProtocolFactory protocol) {
         this.protocol = protocol;
+    }
+
+    /** Only Raft and PBFT hand over, and Raft would trust Byzantine members. */
+    List<ChangeKind> possibleChanges() {
+        return changes.stream()
+                .filter(kind -> Set.of("raft", "pbft").contains(protocol.name()))
+                .filter(kind -> kind != ChangeKind.SWITCH_PROTOCOL || byzantineNodes == 0)
+                .sorted()
+                .toList();
     }
 
     SimulationPlan with(Consumer<SimulationPlan> change) {

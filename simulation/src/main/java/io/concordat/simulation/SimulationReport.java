@@ -160,9 +160,16 @@ public final class SimulationReport {
 
     /** How often each fault was injected, and into replicas of which role. */
     public static final class FaultTally {
+        static final String VOID_ENTRIES = "void-entries";
+
         private static final Set<String> NO_ROLES = Set.of("down", "world");
 
         private final TreeMap<String, TreeMap<String, Long>> byRole = new TreeMap<>();
+        private final TreeMap<String, Long> handovers = new TreeMap<>();
+
+        static String crashIn(HandoverStep step, boolean power) {
+            return (power ? "powercut-while-" : "crash-while-") + step.word();
+        }
 
         /**
          * {@code role}: leader, follower, candidate …, "down", or "world" for a fault that belongs to no single node.
@@ -171,12 +178,33 @@ public final class SimulationReport {
             add(kind.word(), role, 1);
         }
 
+        /** A change has ended an epoch. */
+        void count(ChangeKind kind) {
+            add(kind.word(), "world", 1);
+        }
+
+        void countInHandovers(String what, long times) {
+            if (times > 0) {
+                handovers.merge(what, times, Long::sum);
+            }
+        }
+
+        /**
+         * What happened around changes of the cluster: {@code epochs} that began, {@code void-entries}, {@code
+         * destroyed-nodes}, and crashes by step, such as {@code powercut-while-switching}. What never happened is
+         * absent.
+         */
+        public SortedMap<String, Long> handovers() {
+            return Collections.unmodifiableSortedMap(handovers);
+        }
+
         private void add(String fault, String role, long times) {
             byRole.computeIfAbsent(fault, k -> new TreeMap<>()).merge(role, times, Long::sum);
         }
 
         private void add(FaultTally other) {
             other.byRole.forEach((fault, roles) -> roles.forEach((role, times) -> add(fault, role, times)));
+            other.handovers.forEach(this::countInHandovers);
         }
 
         /** By fault name; a fault that never happened is absent. */

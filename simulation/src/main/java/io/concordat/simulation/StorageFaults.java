@@ -41,7 +41,7 @@ final class StorageFaults {
                         && context.mayLoseState(node)
                         && damage(kind, node, 2_000, () -> node.disk.tearTail(1 + random.below(8)));
             case WIPE -> context.mayLoseState(node) && wipe(kind, node);
-            case ROLLBACK -> !node.monitor.undetectedRollback() && rollBack(kind, node);
+            case ROLLBACK -> !node.undetectedRollback() && rollBack(kind, node);
             default -> {
                 context.count(kind, node);
                 disturb(kind, node, node.disk.faults());
@@ -85,7 +85,8 @@ final class StorageFaults {
             if (tail) {
                 node.disk.corruptTail();
             } else {
-                node.disk.corruptSlot(SimulatedCluster.GROUP, random.below(2));
+                int slot = random.below(2);
+                node.disk.corruptSlot(cluster.changes.any() ? random.below(2) : SimulatedCluster.GROUP, slot);
             }
         });
     }
@@ -94,6 +95,7 @@ final class StorageFaults {
         context.count(kind, node);
         node.crash();
         damage.run();
+        node.damaged();
         context.restart(node, 10, latestRestartMillis);
         return true;
     }
@@ -158,7 +160,7 @@ final class StorageFaults {
                 context.count(kind, node);
                 backups.remove(node.number);
                 restore(node, backup.image(), false);
-                node.monitor.rolledBack();
+                node.rolledBack();
             } else if (attempts > 0) {
                 restoreBackup(kind, node, backup, attempts - 1);
             }
@@ -172,7 +174,7 @@ final class StorageFaults {
     }
 
     private void stateLost(SimulatedNode node) {
-        cluster.invariants.replication.stateLost(node.number);
+        node.lostState();
         context.restart(node, 10, 1_000);
     }
 
@@ -203,6 +205,9 @@ final class StorageFaults {
     void replace(SimulatedNode node) {
         node.crash();
         node.disk.wipe();
+        if (cluster.changes.any() && random.chance(0.5)) {
+            node.files.forgetEpochs();
+        }
         // Backups of other nodes name incarnations that the new disk has not recorded: a restore would cost two
         // replicas their state at once.
         backups.clear();

@@ -7,7 +7,6 @@ import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.SimulatedClient.ClientBehaviour;
-import io.concordat.simulation.SimulationRun.Healing;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

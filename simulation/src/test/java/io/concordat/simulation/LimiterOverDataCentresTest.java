@@ -79,7 +79,7 @@ class LimiterOverDataCentresTest {
                 .filter(node -> node.monitor.leads())
                 .forEach(node -> {
                     node.crash();
-                    cluster.restartLater(node, SECOND, SECOND);
+                    node.restartLater(SECOND, SECOND);
                 }));
         cluster.time.runUntil(TIME);
 

@@ -29,7 +29,7 @@ class ObservedMachineTest {
     void everyMethodOfTheMachineAndOfItsCommandIsForwarded() throws Exception {
         SimulationPlan plan = new SimulationPlan(new RaftFactory());
         ReplicaMonitor monitor = new SimulatedCluster(plan, 1).nodes.get(0).monitor;
-        StateMachine observed = new ObservedMachine(() -> recording(StateMachine.class), null, false, monitor);
+        StateMachine observed = new ObservedMachine(() -> recording(StateMachine.class), null, 0, 0, monitor);
         observed.open(recording(KeyedState.class));
 
         assertForwards(StateMachine.class, observed);

@@ -10,7 +10,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.Json;
 import io.concordat.remote.Protocols;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.Signatures;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Simulation.Shrunk;
@@ -50,6 +49,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  concordat sim --seeds 1..200 --faults all",
             "  concordat sim --seeds 1..50 --faults powercut,powercut-all --set log.sync=false   must find something",
+            "  concordat sim --seeds 1..50 --faults changes,powercut",
             "  concordat sim --protocol pbft --nodes 7 --seeds 1..50",
             "  concordat sim --protocol pbft --byzantine all --seeds 1..200",
             "  concordat sim --protocol pbft --byzantine any-field --hostile-client --seeds 1..20 --fields",
@@ -119,7 +119,10 @@ public final class SimCommand extends ResultCommand {
     @Option(names = "--stop-at-first", description = "Start no further seed once one has failed.")
     private boolean stopAtFirst;
 
-    @Option(names = "--faults", paramLabel = "all|LIST", description = "Faults (default all).")
+    @Option(
+            names = "--faults",
+            paramLabel = "all|LIST",
+            description = "Faults (default all). changes: an administrator changes the cluster, in every seed.")
     private String faults = "all";
 
     @Option(
@@ -195,7 +198,7 @@ public final class SimCommand extends ResultCommand {
             run(simulation, range, report);
         }
         double wall = (System.nanoTime() - began) / 1e9;
-        boolean held = judge(range, report);
+        boolean held = judge(simulation, range, report);
         if (!trace
                 && onlyFaults == null
                 && !shrink.isZero()
@@ -276,9 +279,10 @@ public final class SimCommand extends ResultCommand {
         result.put("events", report.events());
         result.put("invariantChecks", report.invariantChecks());
         result.put("traceHash", String.format(Locale.ROOT, "%016x", report.traceHash()));
+        result.put("handovers", report.faults().handovers());
         // Also the faults that never fired, with a zero.
         Map<String, Long> fired = new TreeMap<>();
-        FaultKind.parse(faults).forEach(kind -> fired.put(kind.word(), 0L));
+        simulation.faultNames().forEach(name -> fired.put(name, 0L));
         fired.putAll(report.faults().fired());
         result.put("faultsFired", fired);
         result.put("faultsFiredByRole", report.faults().byRole());
@@ -359,7 +363,7 @@ public final class SimCommand extends ResultCommand {
     }
 
     /** Reports violations in the order of the seeds. Returns whether there are none. */
-    private boolean judge(Seeds range, SimulationReport report) {
+    private boolean judge(Simulation simulation, Seeds range, SimulationReport report) {
         List<SimulationResult> failures = report.failures().stream()
                 .sorted(Comparator.comparingLong(SimulationResult::seed))
                 .toList();
@@ -375,14 +379,21 @@ public final class SimCommand extends ResultCommand {
         }
         boolean held = failures.isEmpty();
         if (range.count() >= SEEDS_THAT_MUST_FIRE_ALL && report.seeds() == range.count()) {
-            for (FaultKind kind : FaultKind.parse(faults)) {
-                if (!report.faults().fired().containsKey(kind.word())) {
+            for (String name : simulation.faultNames()) {
+                if (!report.faults().fired().containsKey(name)) {
                     complain(
-                            "fault " + kind.word() + " never fired in " + range.count() + " seeds: it is untested",
+                            "fault " + name + " never fired in " + range.count() + " seeds: it is untested",
                             "every listed fault",
                             "Simulate longer, or leave it out of --faults.");
                     held = false;
                 }
+            }
+            for (String missing : simulation.missingInHandovers(report)) {
+                complain(
+                        "no handover had " + missing + " in " + range.count() + " seeds: that is untested",
+                        "void entries, and crashes in every step of a handover",
+                        "Simulate longer, or select more changes in --faults.");
+                held = false;
             }
             for (String missing : report.faults().missing(MEETINGS_THAT_MUST_SHOW)) {
                 complain(missing, "every fault in every role", "The nemesis avoids it: see FaultContext.chooseNode.");

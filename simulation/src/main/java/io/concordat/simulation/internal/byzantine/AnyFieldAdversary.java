@@ -1,19 +1,14 @@
 package io.concordat.simulation.internal.byzantine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
-import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
-import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.crypto.wire.EnvelopeWire.EnvelopeHeader;
 import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
-import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
@@ -43,7 +38,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * B28: changes any field of anything that the node sends: protocol messages, envelopes, snapshots, the first message of
+ * B28: changes any field of anything that the node sends: protocol messages, envelopes, snapshots, epochs, the first message of
  * a connection, and everything for clients. What it changes it signs again with its own key. It also withholds
  * messages, sends them late, repeats old ones, and sends messages that it has no reason to send.
  */
@@ -71,8 +66,10 @@ final class AnyFieldAdversary extends Behaviour {
     static SortedSet<String> fields() {
         SortedSet<String> all = new TreeSet<>(MessageFields.paths(PbftMessage.class));
         all.addAll(MessageFields.paths(SnapshotMessage.class));
+        all.addAll(MessageFields.paths(EpochMessage.class));
         all.addAll(MessageFields.paths(PeerHello.class));
         all.addAll(FrameAttacks.fields(FrameAttacks.ANSWERS));
+        all.addAll(NodeAnswers.fields());
         EnvelopeHeader.getDescriptor().getFields().forEach(field -> all.add("EnvelopeHeader." + field.getName()));
         return all;
     }
@@ -223,21 +220,24 @@ final class AnyFieldAdversary extends Behaviour {
                 EnvelopeHeader header = EnvelopeHeader.parseFrom(outer.getHeader());
                 if (attacks.seldom()) {
                     return instead(header, node).stream()
-                            .map(other -> with(outer, (EnvelopeHeader) other, frame, frame.payload()))
+                            .map(other -> with(outer, (EnvelopeHeader) other, frame))
                             .toList();
                 }
-                Message message = snapshotMessage(header, frame);
-                if (message == null) {
-                    return List.of(frame);
-                }
+                EngineMessages route = EngineMessages.along(header, setup.signer());
                 List<Frame> frames = new ArrayList<>();
-                for (Object one : instead(message, node)) {
-                    Message other = (Message) one;
-                    EnvelopeHeader changed = header.toBuilder()
-                            .setIndex(other.index())
-                            .setBody(Protobuf.string(other.body()))
-                            .build();
-                    frames.add(with(outer, changed, frame, other.payload()));
+                Message message = EngineMessages.read(frame);
+                if (message == null) {
+                    frames.add(frame);
+                } else {
+                    attacks.sample(message);
+                    counted(attacks.instead(message, node, now(), route), message)
+                            .forEach(other -> frames.add(route.write((Message) other)));
+                }
+                if (attacks.seldom()
+                        && withoutReason(route) instanceof Message added
+                        && attacks.does("adds", added, node)) {
+                    deviated.run();
+                    attacks.changedOnce(added, node, route).forEach(other -> frames.add(route.write((Message) other)));
                 }
                 return frames;
             } catch (InvalidProtocolBufferException e) {
@@ -245,32 +245,16 @@ final class AnyFieldAdversary extends Behaviour {
             }
         }
 
-        private static Frame with(SignedHeader outer, EnvelopeHeader header, Frame frame, List<Bytes> payload) {
+        private static Frame with(SignedHeader outer, EnvelopeHeader header, Frame frame) {
             SignedHeader changed =
                     outer.toBuilder().setHeader(header.toByteString()).build();
-            return new Frame(frame.kind(), frame.group(), Bytes.wrap(changed.toByteArray()), payload);
+            return new Frame(frame.kind(), frame.group(), Bytes.wrap(changed.toByteArray()), frame.payload());
         }
 
-        /** Null for messages of the protocol, which are changed before they are encoded. */
-        private static @Nullable Message snapshotMessage(EnvelopeHeader header, Frame frame) {
-            try {
-                return new SnapshotCodec(input -> {
-                            throw new MalformedException("a message of the protocol");
-                        })
-                        .decode(new Message.Codec.Input(
-                                new GroupContext(
-                                        Bytes.wrap(header.getCluster().toByteArray()),
-                                        header.getGroup(),
-                                        header.getEpoch()),
-                                header.getKind(),
-                                header.getTerm(),
-                                header.getIndex(),
-                                Bytes.wrap(header.getBody().toByteArray()),
-                                frame.joinedPayload(),
-                                Limits.DEFAULTS));
-            } catch (MalformedException | BadSignatureException e) {
-                return null;
-            }
+        private @Nullable Object withoutReason(EngineMessages route) {
+            return attacks.below(2) == 0
+                    ? attacks.earlierMessage(EpochMessage.class)
+                    : attacks.invented(EpochMessage.class, route);
         }
 
         @Override

@@ -198,6 +198,21 @@ public final class ByzantineHosts {
         }
 
         @Override
+        public int servingLeader() {
+            return correct.servingLeader();
+        }
+
+        @Override
+        public long catchUpIndex() {
+            return correct.catchUpIndex();
+        }
+
+        @Override
+        public void keepLogAfter(long index) {
+            correct.keepLogAfter(index);
+        }
+
+        @Override
         public boolean proposable() {
             return correct.proposable();
         }

@@ -367,6 +367,9 @@ public final class FieldAttacks {
     private Attack next(Object message, long now, RandomSource draw) {
         List<Field> fields = new ArrayList<>(MessageFields.of(message, draw, Sealing.NONE));
         fields.removeIf(field -> !forges && SIGNING.contains(field.name()));
+        if (fields.isEmpty()) {
+            return new Attack("", null, Change.WITHHELD, 0, Reach.ALL, now);
+        }
         Collections.shuffle(fields, new Random(draw.nextLong()));
         Field number = fields.stream()
                 .filter(field -> field.value() instanceof Long value && value > 0)

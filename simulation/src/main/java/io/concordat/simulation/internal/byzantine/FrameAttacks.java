@@ -129,7 +129,9 @@ final class FrameAttacks {
                     };
             Object payload = frame.kind() == Frame.Kind.BUNDLE
                     ? BundleContents.of(Bundle.decode(frame.joinedPayload(), Limits.DEFAULTS))
-                    : frame.joinedPayload();
+                    : frame.kind() == Frame.Kind.ADMIN_REPLY
+                            ? NodeAnswers.read(frame.joinedPayload())
+                            : frame.joinedPayload();
             return new Framed(frame.kind(), frame.group(), header, payload);
         } catch (InvalidProtocolBufferException | MalformedException e) {
             throw new IllegalStateException("a correct " + frame.kind() + " frame cannot be read", e);
@@ -149,8 +151,9 @@ final class FrameAttacks {
         } else {
             header = Bytes.wrap(((Message) message.header()).toByteArray());
         }
-        Bytes payload =
-                message.payload() instanceof BundleContents bundle ? bundle.encoded() : (Bytes) message.payload();
+        Bytes payload = message.payload() instanceof BundleContents bundle
+                ? bundle.encoded()
+                : NodeAnswers.write(message.payload());
         return Frame.of(message.frameKind(), message.frameGroup(), header, payload);
     }
 }

@@ -4,11 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Change;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -128,7 +132,18 @@ final class MessageFields {
                     bundle.eventsAcknowledged(),
                     Hash.of(bundle.payload()),
                     bundle.signature(),
-                    bundle.kind() == Bundle.Kind.COMMANDS ? new Commands(bundle.payload()) : bundle.payload());
+                    payload(bundle));
+        }
+
+        private static Object payload(Bundle bundle) {
+            try {
+                if (bundle.isChange()) {
+                    return ByteReader.all(bundle.payload(), Change::decode);
+                }
+            } catch (MalformedException e) {
+                return bundle.payload(); // of another attack; it goes on as an ordinary END
+            }
+            return bundle.kind() == Bundle.Kind.COMMANDS ? new Commands(bundle.payload()) : bundle.payload();
         }
 
         /** Makes key, digest and signature those of {@code client}, except the one that was {@code changed}. */
@@ -153,12 +168,15 @@ final class MessageFields {
         }
 
         private Bytes content() {
+            if (payload instanceof Change change) {
+                return change.encode();
+            }
             return payload instanceof Commands commands ? commands.encoded : (Bytes) payload;
         }
 
         private Bytes header(Bytes key, Hash digest) {
             return new ByteWriter(256)
-                    .u8(1)
+                    .u8(payload instanceof Change ? 2 : 1)
                     .u8(kind.ordinal())
                     .raw(cluster)
                     .u32(group)
@@ -209,6 +227,11 @@ final class MessageFields {
                     return null;
                 }
             });
+        } else if (value instanceof Configuration configuration) {
+            record(path, ConfigurationContents.of(configuration), other -> {
+                Configuration changed = ((ConfigurationContents) other).configuration();
+                return changed == null ? null : rebuild.apply(changed);
+            });
         } else if (value instanceof com.google.protobuf.Message message) {
             protobuf(path, message, rebuild);
         } else if (value instanceof List<?> list && !list.isEmpty()) {
@@ -237,6 +260,15 @@ final class MessageFields {
             };
             if (value instanceof Framed && name.equals("header")) {
                 descend(path, values[i], change);
+                continue;
+            }
+            if (values[i] instanceof SortedMap<?, ?> map) {
+                UnaryOperator<@Nullable Object> asMap = other -> {
+                    Object changed = other instanceof List<?> entries ? MapEntry.toMap(entries, map) : null;
+                    return changed == null ? null : change.apply(changed);
+                };
+                found.add(new Field(path + "." + name, false, null, MapEntry.of(map), asMap));
+                descend(path + "." + name, MapEntry.of(map), asMap);
                 continue;
             }
             Type elements = shape.components[i].getGenericType() instanceof ParameterizedType list
@@ -306,7 +338,12 @@ final class MessageFields {
     }
 
     private static void collect(String path, Type type, SortedSet<String> paths) {
-        if (type instanceof ParameterizedType list) {
+        if (type instanceof ParameterizedType map && map.getActualTypeArguments().length == 2) {
+            paths.addAll(List.of(path + ".key", path + ".value"));
+            collect(path + ".value", map.getActualTypeArguments()[1], paths);
+        } else if (type == Configuration.class) {
+            collect(path, ConfigurationContents.class, paths);
+        } else if (type instanceof ParameterizedType list) {
             collect(path, list.getActualTypeArguments()[0], paths);
         } else if (type instanceof Class<?> known && known != Hash.class) {
             Class<?> described =

@@ -72,6 +72,7 @@ final class DiskContents {
             unseen.addAll(changes);
         }
         unsynced.add(new Written(++written, changes));
+        observer.written(changes);
         if (unseen.size() > MAX_UNSEEN) {
             rebuildSeen();
         }

@@ -192,6 +192,9 @@ public final class SimulatedDisk {
 
     /** Receives what has really become durable, in order. */
     public interface SyncObserver {
+        /** The process has handed these to the disk, which has not synced them yet. */
+        default void written(List<Change> changes) {}
+
         void synced(List<Change> changes);
 
         /** The durable content was replaced: after a power cut, damage, or a new disk. */

@@ -4,6 +4,8 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
@@ -23,17 +25,29 @@ import org.jspecify.annotations.Nullable;
 public final class DiskImage implements DurableImage, SyncObserver {
     private final int group;
     private final Listener listener;
+    private final Bytes firstEpochKey;
+    private final Bytes afterEpochKeys;
     private final EntryTable entries = new EntryTable();
     private final TreeMap<Long, Bytes> ownMessages = new TreeMap<>();
     private final TreeMap<Long, Hash> bodies = new TreeMap<>();
     private final TreeMap<Long, Hash> certificates = new TreeMap<>();
     private HardState hardState = HardState.INITIAL;
+    private long epoch;
+    private boolean hardStateChanged;
 
     /** Receives each durable change. */
     public interface Listener {
         void hardState(HardState next);
 
         void entry(long index, long term, Hash hash);
+
+        /** The write that begins an epoch was handed to the disk. */
+        default void switching() {}
+
+        /** That write is synced. The records before it belong to the earlier epoch, those after it to this one. */
+        default void entered(long epoch) {}
+
+        default void certificate(Handover handover) {}
 
         /** A record on the disk cannot be read. */
         void unreadable(String why);
@@ -42,10 +56,53 @@ public final class DiskImage implements DurableImage, SyncObserver {
     public DiskImage(int group, Listener listener) {
         this.group = group;
         this.listener = listener;
+        this.firstEpochKey = RecordFormat.key(group, RecordKind.EXECUTION_RULES, 1);
+        this.afterEpochKeys = RecordFormat.endOf(group, RecordKind.EXECUTION_RULES);
+    }
+
+    /** The observer of a disk that these groups share. */
+    public static SyncObserver all(List<DiskImage> groups) {
+        return new SyncObserver() {
+            @Override
+            public void written(List<Change> changes) {
+                groups.forEach(image -> image.written(changes));
+            }
+
+            @Override
+            public void synced(List<Change> changes) {
+                groups.forEach(image -> image.synced(changes));
+            }
+
+            @Override
+            public void replaced(SortedMap<Bytes, Bytes> content) {
+                groups.forEach(image -> image.replaced(content));
+            }
+        };
+    }
+
+    /** The epoch that the synced log is in. */
+    public long epoch() {
+        return epoch;
     }
 
     @Override
+    public void written(List<Change> changes) {
+        if (beginsEpoch(changes)) {
+            listener.switching();
+        }
+    }
+
+    private boolean beginsEpoch(List<Change> changes) {
+        return changes.stream()
+                .anyMatch(change -> change instanceof Change.Put put
+                        && put.key().compareTo(firstEpochKey) > 0
+                        && put.key().compareTo(afterEpochKeys) < 0);
+    }
+
+    /** A write is atomic, so only its last hard state counts, in its last epoch. */
+    @Override
     public void synced(List<Change> changes) {
+        hardStateChanged = false;
         for (Change change : changes) {
             if (change instanceof Change.Put put) {
                 put(put.key(), put.value(), true);
@@ -55,24 +112,32 @@ public final class DiskImage implements DurableImage, SyncObserver {
                 remove(range.from(), range.toExclusive());
             }
         }
+        if (hardStateChanged) {
+            listener.hardState(hardState);
+        }
     }
 
     @Override
     public void replaced(SortedMap<Bytes, Bytes> content) {
+        clear();
+        content.forEach((key, value) -> put(key, value, false));
+    }
+
+    private void clear() {
+        epoch = 0;
         entries.copyFrom(new EntryTable());
         ownMessages.clear();
         bodies.clear();
         certificates.clear();
         hardState = HardState.INITIAL;
-        content.forEach((key, value) -> put(key, value, false));
     }
 
     private void put(Bytes key, Bytes value, boolean fresh) {
         try {
-            StoredRecord record = RecordFormat.decode(key, value);
-            if (record.group() != group) {
+            if (new ByteReader(key).u32() != group) {
                 return;
             }
+            StoredRecord record = RecordFormat.decode(key, value);
             if (record.kind() == RecordKind.BATCH) {
                 entries.put(record.index(), record.term(), record.hash());
                 if (fresh) {
@@ -80,7 +145,9 @@ public final class DiskImage implements DurableImage, SyncObserver {
                 }
             } else if (record.kind() == RecordKind.SNAPSHOT_MARK) {
                 LogStart start = LogStart.decode(record.term(), record.hash(), record.payload());
-                entries.startAfter(start.boundary().index(), record.term(), record.hash());
+                beginAfter(start.boundary());
+            } else if (record.kind() == RecordKind.EXECUTION_RULES && record.index() > 1) {
+                epochRecord(record, fresh);
             } else if (record.kind() == RecordKind.OWN_MESSAGE) {
                 ownMessages.put(record.index(), record.payload());
             } else if (record.kind() == RecordKind.BODY) {
@@ -89,12 +156,32 @@ public final class DiskImage implements DurableImage, SyncObserver {
                 certificates.put(record.index(), record.hash());
             } else if (record.kind() == RecordKind.HARD_STATE) {
                 hardState = new HardState(record.term(), vote(record.payload()));
-                if (fresh) {
-                    listener.hardState(hardState);
-                }
+                hardStateChanged = true;
             }
         } catch (MalformedException e) {
             listener.unreadable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The protocol of an epoch sees no entry of an earlier one, although the log may still hold them. */
+    private void beginAfter(LogTail boundary) {
+        if (boundary.index() >= entries.base()) {
+            entries.startAfter(boundary.index(), boundary.term(), boundary.hash());
+        }
+    }
+
+    /** Even indexes hold certificates, odd ones the configuration of an epoch that the log has entered. */
+    private void epochRecord(StoredRecord record, boolean fresh) throws MalformedException {
+        if (record.index() % 2 == 0) {
+            Handover handover = ByteReader.all(record.payload(), HandoverCertificate::decode)
+                    .handover();
+            beginAfter(handover.boundary());
+            listener.certificate(handover);
+        } else {
+            epoch = record.index() / 2;
+            if (fresh) {
+                listener.entered(epoch);
+            }
         }
     }
 
@@ -109,6 +196,9 @@ public final class DiskImage implements DurableImage, SyncObserver {
         try {
             ByteReader key = new ByteReader(from);
             int kind = key.u32() == group ? key.u8() : 0;
+            if (kind == RecordKind.EXECUTION_RULES.code() && to != null) {
+                clear(); // the group begins anew
+            }
             SortedMap<Long, ?> records = Map.of(
                             RecordKind.OWN_MESSAGE.code(), ownMessages,
                             RecordKind.BODY.code(), bodies,

@@ -24,7 +24,6 @@ public final class ExecutionInvariants {
 
     private final Checks checks;
     private final LongSupplier now;
-    private final ClientKeys clients;
     private final Workload.Model model;
     private final TreeMap<Integer, Long> applied = new TreeMap<>();
     private final TreeMap<Integer, Long> clusterTimes = new TreeMap<>();
@@ -34,6 +33,7 @@ public final class ExecutionInvariants {
     private final TreeMap<Integer, Map<Bytes, Long>> lastNumbers = new TreeMap<>();
     private final Map<Bytes, Map<Long, Long>> numberIndexes = new HashMap<>();
     private final Map<Bytes, Repeats> proposals = new HashMap<>();
+    private final Map<Long, Long> predecessors = new HashMap<>();
     private long pausedUntil;
     private long newestExecuted;
     private double leastAhead = Double.POSITIVE_INFINITY;
@@ -41,11 +41,10 @@ public final class ExecutionInvariants {
 
     private record Executed(Bytes command, long clusterNanos, Bytes result, int node) {}
 
-    public ExecutionInvariants(Checks checks, LongSupplier now, ClientKeys clients, Workload.Model model) {
+    public ExecutionInvariants(Checks checks, LongSupplier now, Workload.Model model) {
         this.model = model;
         this.checks = checks;
         this.now = now;
-        this.clients = clients;
     }
 
     /** An incarnation continues after {@code snapshotIndex}, 0 without a snapshot. */
@@ -83,8 +82,8 @@ public final class ExecutionInvariants {
                 () -> "batch " + batch.index() + " has " + batch.size() + " bytes, at most " + maxSize);
     }
 
-    /** Validity: an enrolled client has signed everything that is executed. */
-    public void signed(int node, long index, Bundle bundle) {
+    /** Validity: a client of the epoch has signed everything that is executed. */
+    public void signed(int node, long index, Bundle bundle, ClientKeys clients) {
         checks.require(
                 bundle.payloadIntact()
                         && clients.keys().contains(bundle.clientKey())
@@ -167,6 +166,27 @@ public final class ExecutionInvariants {
             }
         }));
         lastNumbers.put(node, last);
+    }
+
+    /**
+     * Every state has seen the same command before this one, however it came to the replica: by the protocol, as a
+     * learner, or in a snapshot.
+     *
+     * @param previous the {@link CommandPosition#order} of the last command in the state
+     */
+    public void follows(int node, long previous, CommandPosition position) {
+        long known = predecessors.computeIfAbsent(position.order(), order -> previous);
+        checks.require(
+                known == previous && previous < position.order(),
+                "applied-in-order",
+                () -> "node " + node + " executes " + position + " after " + CommandPosition.text(previous)
+                        + ", the first replica did so after " + CommandPosition.text(known));
+    }
+
+    /** Entries after {@code index} are void: the next epoch stores others there. */
+    public void epochEnded(long index) {
+        storedAt.keySet().removeIf(stored -> stored > index);
+        ofCorrectPrimary.keySet().removeIf(stored -> stored > index);
     }
 
     /** Cluster time never goes back in the order of execution. */
@@ -261,6 +281,10 @@ public final class ExecutionInvariants {
         /** The position as one number that grows with the committed order. */
         public long order() {
             return (index << POSITION_BITS) + offset;
+        }
+
+        public static long indexOf(long order) {
+            return order >>> POSITION_BITS;
         }
 
         /** A read comes after all commands of the batch that it saw. */

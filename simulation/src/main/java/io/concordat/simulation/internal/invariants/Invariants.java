@@ -1,29 +1,59 @@
 package io.concordat.simulation.internal.invariants;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
 import io.concordat.crypto.Verifier;
+import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.PromiseRules;
 import io.concordat.simulation.Workload;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
-/** All invariants of one simulation. They share one list of violations. */
+/** The invariants of one group. All groups of a simulation share one list of violations. */
 public final class Invariants {
     public final Checks checks;
-    public final ReplicationInvariants replication;
     public final ExecutionInvariants execution;
     public final ClientInvariants clients;
     public final LockHolders locks;
     public final MachineInvariants machine;
+    /** Indexes continue over epochs, so all epochs share the state roots. */
+    private final TreeMap<Long, Bytes> roots = new TreeMap<>();
 
-    /** {@code clientKeys}: the enrolled clients, whose signatures {@code verifier} checks. */
-    public Invariants(int nodes, LongSupplier now, PromiseRules promises, Workload.Model model, ClientKeys clientKeys) {
-        checks = new Checks(now);
-        replication = new ReplicationInvariants(checks, nodes, promises);
-        execution = new ExecutionInvariants(checks, now, clientKeys, model);
+    private final TreeMap<Long, ReplicationInvariants> epochs = new TreeMap<>();
+
+    public Invariants(Checks checks, LongSupplier now, Workload.Model model) {
+        this.checks = checks;
+        execution = new ExecutionInvariants(checks, now, model);
         clients = new ClientInvariants(checks, model);
         machine = new MachineInvariants(checks, model);
         locks = new LockHolders(checks);
+    }
+
+    /** Leaders, quorums and promises count per epoch. Its log begins after {@code boundary}. */
+    public ReplicationInvariants replication(long epoch, Roster roster, PromiseRules promises, LogTail boundary) {
+        return epochs.computeIfAbsent(
+                epoch,
+                e -> new ReplicationInvariants(
+                        checks,
+                        roster.voters().stream().map(ClusterMember::node).collect(Collectors.toSet()),
+                        promises,
+                        boundary,
+                        roots));
+    }
+
+    /** As {@link ReplicationInvariants#root}, for a state of any epoch. */
+    public void root(int node, long index, Bytes root) {
+        epochs.values().stream().limit(1).forEach(any -> any.root(node, index, root));
+    }
+
+    /** Of all epochs that a replica has begun, the oldest first. */
+    public Collection<ReplicationInvariants> replications() {
+        return Collections.unmodifiableCollection(epochs.values());
     }
 
     /** The keys of all enrolled clients, and what checks their signatures. */

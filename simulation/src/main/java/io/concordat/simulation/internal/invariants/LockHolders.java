@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.invariants;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -11,6 +12,8 @@ import java.util.function.BooleanSupplier;
 public final class LockHolders {
     private final Checks checks;
     private final List<Hold> holds = new ArrayList<>();
+    /** The exclusive hold with the highest fence, by its lock. */
+    private final TreeMap<String, Hold> newest = new TreeMap<>();
 
     /** One acquisition. {@code held} asks the lock client. */
     public record Hold(String lock, String owner, boolean shared, long fence, BooleanSupplier held) {}
@@ -22,6 +25,16 @@ public final class LockHolders {
     public void acquired(Hold hold) {
         holds.add(hold);
         check();
+        // A paused client may learn of its grant when it has expired and others have come after it.
+        if (!hold.shared && hold.held.getAsBoolean()) {
+            Hold before = newest.getOrDefault(hold.lock, hold);
+            checks.require(
+                    hold.fence > before.fence || (hold.fence == before.fence && hold.owner.equals(before.owner)),
+                    "fences-grow",
+                    () -> hold.owner + " gets " + hold.lock + " with fence " + hold.fence + " after " + before.owner
+                            + " had fence " + before.fence);
+            newest.put(hold.lock, hold);
+        }
     }
 
     public void released(Hold hold) {

@@ -27,7 +27,11 @@ public final class MachineInvariants {
         this.writes = new WriteComparison(model::describeRequest);
     }
 
-    public StateMachine watch(int node, StateMachine machine) {
+    /** {@code continues}: even the first state of this node may be that of an earlier epoch. */
+    public StateMachine watch(int node, StateMachine machine, boolean continues) {
+        if (continues) {
+            writes.skipFirstOpen(node);
+        }
         return new DiagnosedMachine(machine, node, writes, this::failed);
     }
 

@@ -12,38 +12,77 @@ import io.concordat.protocol.PromiseRules;
 import io.concordat.protocol.PromiseRules.DurableImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of leaders, logs, promises and snapshots. Every method gets one fact and checks it. */
+/** What must hold of leaders, logs, promises and snapshots in one epoch. Every method gets one fact and checks it. */
 public final class ReplicationInvariants {
     private final Checks checks;
+    private final Set<Integer> voters;
     private final int nodes;
     private final PromiseRules promises;
     private final TreeMap<Long, Integer> leaders = new TreeMap<>();
     private final List<List<Known>> entries = new ArrayList<>();
     private final EntryTable committed = new EntryTable();
-    private final EntryTable[] synced;
-    private long executed = 1;
+    private final TreeMap<Integer, EntryTable> synced = new TreeMap<>();
+    /** Only looked up. */
+    private final Map<Ballot, Object> ballots = new HashMap<>();
+
+    private long executed;
     private final TreeMap<Integer, HardState> hardStates = new TreeMap<>();
     private final TreeMap<Integer, Long> snapshots = new TreeMap<>();
-    private final TreeMap<Long, Bytes> roots = new TreeMap<>();
+    private final Map<Long, Bytes> roots;
     private final SortedSet<Long> views = new TreeSet<>();
     private long calmView;
 
     private record Known(long term, Hash hash, int node) {}
 
+    /** One question on which a replica votes. Raft has only terms. */
+    public record Ballot(int node, String phase, long term, long slot) {}
+
+    /** For epoch 0 of the nodes 1 to {@code nodes}. */
     public ReplicationInvariants(Checks checks, int nodes, PromiseRules promises) {
+        this(
+                checks,
+                IntStream.rangeClosed(1, nodes).boxed().collect(Collectors.toSet()),
+                promises,
+                LogTail.EMPTY,
+                new TreeMap<>());
+    }
+
+    ReplicationInvariants(
+            Checks checks, Set<Integer> voters, PromiseRules promises, LogTail boundary, Map<Long, Bytes> roots) {
         this.checks = checks;
-        this.nodes = nodes;
+        this.voters = voters;
+        this.nodes = voters.size();
         this.promises = promises;
-        synced = new EntryTable[nodes];
-        for (int i = 0; i < nodes; i++) {
-            synced[i] = new EntryTable();
-        }
+        this.roots = roots;
+        this.executed = boundary.index() + 1;
+        committed.startAfter(boundary.index(), boundary.term(), boundary.hash());
+        voters.forEach(voter -> synced.put(voter, new EntryTable()));
+    }
+
+    /** Learners and removed members run no protocol. */
+    public void starts(int node) {
+        checks.require(
+                voters.contains(node), "only-voters-vote", () -> "node " + node + " is no voter and runs the protocol");
+    }
+
+    /** No member answers one question in two ways, over all its incarnations and disks. */
+    public void casts(Ballot ballot, Object choice) {
+        Object before = ballots.putIfAbsent(ballot, choice);
+        checks.require(
+                before == null || before.equals(choice),
+                "no-second-vote",
+                () -> ballot + " is for " + choice + ", and was for " + before);
     }
 
     /** Election safety (Raft §5.2): at most one node leads in a term. */
@@ -66,7 +105,7 @@ public final class ReplicationInvariants {
     /** Leader completeness (Raft §5.4): the {@code log} of a new leader holds everything committed in earlier terms. */
     public void elected(int node, long term, EntryTable log) {
         long last = committed.lastIndex();
-        while (last > 0 && committed.termAt(last) >= term) {
+        while (last > committed.base() && committed.termAt(last) >= term) {
             last--;
         }
         long index = Math.max(last, log.base()); // A snapshot of this history holds the entries before it.
@@ -112,13 +151,16 @@ public final class ReplicationInvariants {
 
     /** The disk of {@code node} has synced an entry. It counts even if the disk is lost later. */
     public void synced(int node, long index, long term, Hash hash) {
-        synced[node - 1].put(index, term, hash);
+        EntryTable ofVoter = synced.get(node);
+        if (ofVoter != null) {
+            ofVoter.put(index, term, hash);
+        }
     }
 
     /**
      * An entry that is executed for the first time has been on the synced disks of a majority (Raft §5.3). This shows
-     * an early commit at once; agreement alone shows it only if the right nodes lose power in the right order. Entry 1
-     * is the configuration that every member starts from.
+     * an early commit at once; agreement alone shows it only if the right nodes lose power in the right order. The
+     * first entry of an epoch is the configuration that every member starts from.
      */
     public void executed(int node, long index, Hash hash) {
         if (index <= executed) {
@@ -126,7 +168,7 @@ public final class ReplicationInvariants {
         }
         executed = index;
         int holders = 0;
-        for (EntryTable disk : synced) {
+        for (EntryTable disk : synced.values()) {
             holders += hash.equals(disk.hashAt(index)) ? 1 : 0;
         }
         int found = holders;

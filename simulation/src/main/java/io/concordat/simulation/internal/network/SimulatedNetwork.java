@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,8 @@ public final class SimulatedNetwork {
     private final @Nullable NodeEndpoint[] listening;
     private final List<PeerConnection> connections = new ArrayList<>();
     private final List<ClientLink> clientLinks = new ArrayList<>();
-    private int ordinaryClient;
+    private final Set<Integer> ordinaryClients = new TreeSet<>();
+    private Admission admission = (a, b) -> true;
     private NetworkObserver observer = (from, to, frame) -> {};
 
     /** Nodes are numbered from 1 to {@code nodes}; client machines follow. */
@@ -52,6 +55,10 @@ public final class SimulatedNetwork {
 
     public void observe(NetworkObserver who) {
         observer = who;
+    }
+
+    public void admit(Admission by) {
+        admission = by;
     }
 
     /** The direction from one machine to another; client machine {@code c} (from 0) is {@code nodes + 1 + c}. */
@@ -81,11 +88,11 @@ public final class SimulatedNetwork {
 
     /** All other clients are administrators: the fault injector uses them as operators. */
     public void denyAdministration(int machine) {
-        ordinaryClient = machine;
+        ordinaryClients.add(machine);
     }
 
     boolean administers(int machine) {
-        return machine != ordinaryClient;
+        return !ordinaryClients.contains(machine);
     }
 
     private void closeClients(Predicate<ClientLink> which, String reason) {
@@ -209,7 +216,7 @@ public final class SimulatedNetwork {
             }
             return;
         }
-        if (link(a, b).faults().cut || link(b, a).faults().cut) {
+        if (link(a, b).faults().cut || link(b, a).faults().cut || !admission.connects(a, b)) {
             dialLater(a, b, random.between(50, 250) * MILLI);
             return;
         }
@@ -242,6 +249,11 @@ public final class SimulatedNetwork {
 
     long latency(int from, int to) {
         return link(from, to).latency(random);
+    }
+
+    /** The handshake between two running nodes. After a refusal they try again. */
+    public interface Admission {
+        boolean connects(int a, int b);
     }
 
     /** Sees every frame between replicas when it is sent. */

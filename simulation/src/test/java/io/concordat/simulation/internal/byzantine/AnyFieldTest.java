@@ -3,11 +3,22 @@ package io.concordat.simulation.internal.byzantine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.Abilities;
+import io.concordat.change.internal.Change;
+import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Proposal;
+import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.pbft.PbftMessage.Fetch;
+import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.raft.RaftFactory;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.Signatures;
@@ -20,11 +31,22 @@ import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The general adversary finds fields by itself, and what it sends is signed as a correct sender would sign it. */
 class AnyFieldTest {
+    private static final Configuration CONFIGURATION = Configuration.first(
+                    new Roster("raft", List.of(new ClusterMember(1, Signatures.HASHES.keyOf(1), true, "", 0, 0, ""))),
+                    List.of(),
+                    List.of(),
+                    Settings.NONE,
+                    2)
+            .next();
+
     /** A message that no code mentions. */
     private record Tomorrow(List<Fetch> parts, boolean urgent) {}
 
@@ -45,6 +67,48 @@ class AnyFieldTest {
                 new Bundle.Identity(Bytes.wrap(new byte[16]), 3, Bytes.wrap(new byte[16]), key.publicKey());
         Bundle correct = Bundle.commands(client, 5, List.of(Bytes.utf8("one"), Bytes.utf8("two")), 4, 2, key::sign);
         assertThat(BundleContents.of(correct).sealed(key, "count").encoded()).isEqualTo(correct.encoded());
+    }
+
+    @Test
+    void theFieldsOfAChangeAreAttackedInItsBundle() throws MalformedException {
+        Signer key = Signatures.HASHES.signer(1);
+        Bytes id = Bytes.wrap(new byte[16]);
+        Change change = new Change.Decision(new Proposal(CONFIGURATION, 5, false), List.of());
+        Bundle correct = Bundle.change(new Bundle.Identity(id, 0, id, key.publicKey()), change.encode(), key::sign);
+        assertThat(BundleContents.of(correct).sealed(key, "count").encoded()).isEqualTo(correct.encoded());
+
+        Forward changed = (Forward) changed(new Forward(correct), "Forward.bundle.payload.proposal.next.epoch", 9L);
+
+        assertThat(changed.bundle().isChange()).isTrue();
+        assertThat(ByteReader.all(changed.bundle().payload(), Change::decode)
+                        .next()
+                        .epoch())
+                .isEqualTo(9);
+    }
+
+    @Test
+    void theFieldsOfAReportAreAttackedInItsFrame() throws MalformedException {
+        NodeReport report = new NodeReport(
+                1,
+                CONFIGURATION,
+                0,
+                new Abilities(2, new TreeMap<>(), new TreeMap<>()),
+                new TreeMap<>(Map.of(0, new NodeReport.Progress(1, false, 7, ""))));
+        Framed correct = FrameAttacks.read(Frame.of(Frame.Kind.ADMIN_REPLY, 0, Bytes.EMPTY, report.encode()));
+
+        Frame changed = FrameAttacks.write((Framed) changed(correct, "AdminReply.payload.groups.value.settled", true));
+
+        assertThat(ByteReader.all(changed.joinedPayload(), NodeReport::decode).settledIn(1))
+                .isTrue();
+        assertThat(AnyFieldAdversary.fields()).contains("AdminReply.payload.groups.value.settled");
+    }
+
+    private static Object changed(Object message, String path, Object value) {
+        Field field = MessageFields.of(message, new SeededRandom(1), MessageFields.Sealing.NONE).stream()
+                .filter(each -> each.path().equals(path))
+                .findFirst()
+                .orElseThrow();
+        return Objects.requireNonNull(field.change().apply(value));
     }
 
     @Test

@@ -30,14 +30,14 @@ class InvariantsTest {
     private static final Hash B = Hash.of(Bytes.utf8("b"));
     private static final CommandPosition FIRST = new CommandPosition(5, 0);
     private static final Signer CLIENT = Signatures.HASHES.signer(8);
+    private static final ClientKeys KEYS = new ClientKeys(Signatures.HASHES.verifier(), Set.of(CLIENT.publicKey()));
     private static final long SECOND = 1_000_000_000;
 
     private final Checks checks = new Checks(() -> 0);
     private long now;
     private final ReplicationInvariants replication = new ReplicationInvariants(
             checks, 3, (sender, message, image) -> image.hardState().term() < message.term() ? "not stored" : null);
-    private final ExecutionInvariants execution = new ExecutionInvariants(
-            checks, () -> now, new ClientKeys(Signatures.HASHES.verifier(), Set.of(CLIENT.publicKey())), new Echo());
+    private final ExecutionInvariants execution = new ExecutionInvariants(checks, () -> now, new Echo());
     private final ClientInvariants clients = new ClientInvariants(checks, new Echo());
 
     private void kept() {
@@ -257,10 +257,10 @@ class InvariantsTest {
     @Test
     void aBundleThatNoClientHasSigned() {
         Signer other = Signatures.HASHES.signer(9);
-        execution.signed(1, 2, bundle(CLIENT, CLIENT));
+        execution.signed(1, 2, bundle(CLIENT, CLIENT), KEYS);
         kept();
-        execution.signed(1, 2, bundle(CLIENT, other));
-        execution.signed(1, 3, bundle(other, other));
+        execution.signed(1, 2, bundle(CLIENT, other), KEYS);
+        execution.signed(1, 3, bundle(other, other), KEYS);
         assertThat(checks.violations())
                 .extracting(Violation::invariant)
                 .containsExactly("signed-by-client", "signed-by-client");

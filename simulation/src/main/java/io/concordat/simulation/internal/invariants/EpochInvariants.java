@@ -1,0 +1,275 @@
+package io.concordat.simulation.internal.invariants;
+
+import io.concordat.batch.Bundle;
+import io.concordat.batch.GroupContext;
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.Change;
+import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.Ready;
+import io.concordat.crypto.Verifier;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.PromiseRules.DurableImage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What must hold of the epochs of all groups. It finds the end of each epoch by itself, in the entries that protocols
+ * commit, and compares what replicas execute, sign and store with that.
+ */
+public final class EpochInvariants {
+    private final Checks checks;
+    private final Bytes cluster;
+    private final Verifier verifier;
+    private final Supplier<Configuration> first;
+    /** From epoch 1 on. */
+    private final List<Configuration> decided = new ArrayList<>();
+
+    private final List<BiPredicate<Configuration, Configuration>> requests = new ArrayList<>();
+    private final TreeMap<Integer, Group> groups = new TreeMap<>();
+    /** Only looked up. */
+    private final Set<Bytes> laterClients = new HashSet<>();
+
+    private static final class Group {
+        final TreeMap<Long, End> ends = new TreeMap<>();
+        long epoch;
+        long index;
+        long clusterNanos;
+    }
+
+    private static final class End {
+        final LogTail boundary;
+        final long clusterNanos;
+        long lastVoid;
+
+        End(LogEntry last, long clusterNanos) {
+            this.boundary = new LogTail(0, last.index(), last.hash());
+            this.clusterNanos = clusterNanos;
+            this.lastVoid = last.index();
+        }
+    }
+
+    /** {@code first}: epoch 0, whose files an operator may edit. */
+    public EpochInvariants(Checks checks, Bytes cluster, Verifier verifier, Supplier<Configuration> first) {
+        this.checks = checks;
+        this.cluster = cluster;
+        this.verifier = verifier;
+        this.first = first;
+    }
+
+    /** What group 0 has decided last. */
+    public Configuration newest() {
+        return configuration(decided.size());
+    }
+
+    public boolean exists(long epoch) {
+        return epoch >= 0 && epoch <= decided.size();
+    }
+
+    public Configuration configuration(long epoch) {
+        return epoch == 0 ? first.get() : decided.get((int) epoch - 1);
+    }
+
+    /** The first one that has not ended in {@code group}. */
+    public Configuration present(int group) {
+        return configuration(group(group).epoch);
+    }
+
+    /** The entry before the first one of {@code epoch}. */
+    public LogTail boundary(int group, long epoch) {
+        End before = end(group, epoch - 1);
+        return before == null ? LogTail.EMPTY : before.boundary;
+    }
+
+    /** The last index of {@code epoch}; {@link Long#MAX_VALUE} while it goes on. */
+    public long lastIndex(int group, long epoch) {
+        End end = end(group, epoch);
+        return end == null ? Long.MAX_VALUE : end.boundary.index();
+    }
+
+    /** Entries that a protocol has committed after the end of its epoch. */
+    public long voidEntries() {
+        return groups.values().stream()
+                .flatMap(group -> group.ends.values().stream())
+                .mapToLong(end -> end.lastVoid - end.boundary.index())
+                .sum();
+    }
+
+    /** In any epoch. */
+    public boolean isClient(Bytes key) {
+        return laterClients.contains(key) || enrols(first.get(), key);
+    }
+
+    private static boolean enrols(Configuration configuration, Bytes key) {
+        return configuration.clients().stream().anyMatch(client -> client.key().equals(key));
+    }
+
+    private Group group(int id) {
+        return groups.computeIfAbsent(id, unknown -> new Group());
+    }
+
+    private @Nullable End end(int group, long epoch) {
+        return group(group).ends.get(epoch);
+    }
+
+    /** An administrator asks for a change. {@code matches} gets a configuration and its successor. */
+    public void asked(BiPredicate<Configuration, Configuration> matches) {
+        requests.add(matches);
+    }
+
+    /** The protocol of a correct replica has committed {@code entry}. Returns whether that has ended the epoch now. */
+    public boolean committed(int id, long epoch, LogEntry entry) {
+        Group group = group(id);
+        End ended = group.ends.get(epoch);
+        if (ended != null) {
+            ended.lastVoid = Math.max(ended.lastVoid, entry.index());
+        }
+        if (ended != null || entry.index() <= group.index) {
+            return false;
+        }
+        group.index = entry.index();
+        group.clusterNanos = Math.max(group.clusterNanos, entry.batch().proposedNanos());
+        for (Bundle bundle : entry.batch().bundles()) {
+            Configuration next = bundle.isChange() ? successor(id, configuration(epoch), bundle) : null;
+            if (next != null) {
+                group.ends.put(epoch, new End(entry, group.clusterNanos));
+                group.epoch = epoch + 1;
+                follows(id, next);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Null unless the bundle holds a valid change. */
+    private @Nullable Configuration successor(int group, Configuration present, Bundle bundle) {
+        Change change;
+        try {
+            change = ByteReader.all(bundle.payload(), Change::decode);
+        } catch (MalformedException e) {
+            return null;
+        }
+        boolean meant = bundle.cluster().equals(cluster)
+                && bundle.group() == group
+                && change.next().epoch() == present.epoch() + 1;
+        return meant && isProved(group, present, change) ? change.next() : null;
+    }
+
+    private boolean isProved(int group, Configuration present, Change change) {
+        Roster roster = present.roster();
+        if (change instanceof Change.Adoption adoption) {
+            GroupContext deciding = new GroupContext(cluster, 0, present.epoch());
+            return group != 0
+                    && adoption.certificate().violation(deciding, roster, verifier) == null
+                    && adoption.certificate()
+                            .handover()
+                            .configuration()
+                            .equals(adoption.next().digest());
+        }
+        Change.Decision decision = (Change.Decision) change;
+        Set<Integer> ready = decision.ready().stream().map(Ready::node).collect(Collectors.toSet());
+        return group == 0
+                && group(0).clusterNanos <= decision.proposal().expiresNanos()
+                && ready.size() == decision.ready().size()
+                && ChangeRules.lacking(roster, decision.proposal(), ready) == null
+                && decision.ready().stream()
+                        .allMatch(each -> decision.proposal().signedIn(each, cluster, roster, verifier));
+    }
+
+    private void follows(int group, Configuration next) {
+        if (group != 0) {
+            checks.require(
+                    exists(next.epoch()) && next.equals(configuration(next.epoch())),
+                    "one-successor",
+                    () -> "group " + group + " goes on with " + next + ", which group 0 has not decided");
+            return;
+        }
+        Configuration present = newest();
+        checks.require(
+                requests.stream().anyMatch(request -> request.test(present, next)),
+                "change-was-asked-for",
+                () -> "no administrator has asked for " + next);
+        present.groups()
+                .forEach(other -> checks.require(
+                        group(other.id()).epoch >= present.epoch(),
+                        "groups-stay-together",
+                        () -> "group 0 decides " + next + " while group " + other.id() + " is in epoch "
+                                + group(other.id()).epoch));
+        decided.add(next);
+        next.clients().forEach(client -> laterClients.add(client.key()));
+        next.groups().stream()
+                .filter(added -> added.since() == next.epoch())
+                .forEach(added -> group(added.id()).epoch = next.epoch());
+    }
+
+    /** {@code node} has accepted a certificate. Each epoch has one end and one successor. */
+    public void certified(int node, Handover handover) {
+        End end = end(handover.ended().group(), handover.ended().epoch());
+        checks.require(
+                end != null
+                        && end.boundary.equals(handover.boundary())
+                        && end.clusterNanos == handover.clusterNanos()
+                        && configuration(handover.nextEpoch()).digest().equals(handover.configuration())
+                        && configuration(handover.nextEpoch()).roster().equals(handover.next()),
+                "one-successor",
+                () -> "node " + node + " accepts " + handover + "; the first valid change is "
+                        + (end == null ? "not committed" : "at " + end.boundary + ", time " + end.clusterNanos));
+    }
+
+    /** A signature leaves only when the last entry of the epoch is synced. */
+    public void signs(int node, int group, long epoch, DurableImage image) {
+        End end = end(group, epoch);
+        checks.require(
+                end != null
+                        && (end.boundary.index() < image.compactedTo()
+                                || end.boundary.hash().equals(image.hashAt(end.boundary.index()))),
+                "signs-what-is-synced",
+                () -> "node " + node + " signs the end of epoch " + epoch + " of group " + group + ", which is "
+                        + (end == null ? "not committed" : "at " + end.boundary) + "; it has synced " + image.tail());
+    }
+
+    /** The protocol of an epoch sends nothing before the write that begins the epoch is synced. */
+    public void speaks(int node, long epoch, long syncedEpoch) {
+        checks.require(
+                epoch <= syncedEpoch,
+                "votes-after-switch",
+                () -> "node " + node + " takes part in epoch " + epoch + ", and its disk is in epoch " + syncedEpoch);
+    }
+
+    /** The machine that {@code epoch} selects executes the commands of that epoch's entries and clients, no others. */
+    public void executes(int node, int group, long epoch, long index, Bytes clientKey) {
+        checks.require(
+                index > boundary(group, epoch).index() && index <= lastIndex(group, epoch),
+                "nothing-void-runs",
+                () -> "node " + node + " executes entry " + index + " of group " + group + " in epoch " + epoch
+                        + ", which has the entries after "
+                        + boundary(group, epoch).index() + " up to "
+                        + lastIndex(group, epoch));
+        checks.require(
+                enrols(configuration(epoch), clientKey),
+                "revoked-keys-run-nothing",
+                () -> "node " + node + " executes at " + index + " a command of a key that epoch " + epoch + " lacks");
+    }
+
+    /** The time of void entries runs no timer and ends no session. */
+    public void calls(int node, int group, long epoch, long clusterNanos) {
+        End end = end(group, epoch);
+        checks.require(
+                end == null || clusterNanos <= end.clusterNanos,
+                "nothing-void-runs",
+                () -> "node " + node + " calls the machine of epoch " + epoch + " of group " + group + " at "
+                        + clusterNanos + ", after the end of that epoch");
+    }
+}

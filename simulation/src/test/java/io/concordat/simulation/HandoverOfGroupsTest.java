@@ -1,0 +1,68 @@
+package io.concordat.simulation;
+
+import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
+import static io.concordat.simulation.ScriptedChanges.plan;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.change.Configuration;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Group 0 decides a change, and all groups finish it without the administrator. */
+class HandoverOfGroupsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void theOtherGroupFollowsAlthoughEverythingDiesAfterTheDecision(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 2);
+        script.atFirst(
+                HandoverStep.SWITCHING,
+                first -> script.cluster.time.after(0, null, Activity.FAULT, () -> {
+                    script.administrator.kill();
+                    script.cluster.nodes.forEach(SimulatedNode::cutPower);
+                }));
+        CompletableFuture<?> unused = script.administrator.renew(TIMEOUT);
+        script.until("the power is cut", () -> !script.cluster.node(1).up());
+        assertThat(script.cluster.decisions.present(0).epoch()).isOne();
+        assertThat(script.cluster.decisions.present(1).epoch()).isZero();
+
+        script.cluster.nodes.forEach(SimulatedNode::start);
+
+        script.until(
+                "all groups run in epoch 1", () -> script.cluster.nodes.stream().allMatch(node -> node.runsIn(1)));
+        script.heals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void ofTwoAdministratorsOneWinsAndTheOtherBuildsOnThat(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 2);
+        CompletableFuture<Configuration> other = new SimulatedAdministrator(script.cluster, 1)
+                .change(next -> next.withSetting("snapshot.every-commands", "77"), TIMEOUT);
+
+        script.change(next -> next.withSetting("snapshot.trailing-log", "77"));
+        script.await(other);
+
+        assertThat(script.epoch()).isEqualTo(2);
+        assertThat(script.cluster.epochs.newest().settings().values())
+                .containsEntry("snapshot.every-commands", "77")
+                .containsEntry("snapshot.trailing-log", "77");
+        script.heals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aSettingThatWouldStopTheProtocolIsRefused(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 2);
+        String key = protocol.equals("raft") ? "raft.election-timeout" : "pbft.checkpoint-interval";
+
+        assertThatThrownBy(() -> script.change(next -> next.withSetting(key, "often")))
+                .hasMessageContaining("the change is refused")
+                .hasMessageContaining("often");
+
+        assertThat(script.epoch()).isZero();
+        script.heals();
+    }
+}

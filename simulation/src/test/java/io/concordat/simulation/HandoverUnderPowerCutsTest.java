@@ -1,0 +1,95 @@
+package io.concordat.simulation;
+
+import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
+import static io.concordat.simulation.ScriptedChanges.plan;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A handover survives the loss of power at any point, and no node takes its disk for damaged afterwards. */
+class HandoverUnderPowerCutsTest {
+    private final List<String> starts = new ArrayList<>();
+
+    /** PBFT entries have term 0, so the log of the new epoch ends "before" that of the old one. */
+    @Test
+    void aPowerCutAtAnyPointOfASwitchToPbftIsNoStateLoss() {
+        Set<String> met = new TreeSet<>();
+        for (long effects = 0; effects < 200; effects += 1 + effects / Seeds.last(4, 200)) {
+            ScriptedChanges script = traced(plan("raft", 4, Map.of("snapshot.every-commands", "2")));
+            long after = effects;
+            script.atFirst(HandoverStep.SIGNING, node -> node.incarnation().crashAfter(after, () -> {
+                node.cutPower();
+                node.restartLater(ScriptedChanges.MILLI, ScriptedChanges.MILLI);
+            }));
+
+            script.change(next -> next.withProtocol("pbft"));
+
+            script.run.clients.forEach(client -> client.rest(true));
+            script.until("all run in epoch 1", () -> script.cluster.nodes.stream()
+                    .allMatch(node -> node.runsIn(1) && !node.incarnation().crashArmed()));
+            met.addAll(script.cluster.tally.handovers().keySet());
+        }
+        assertThat(starts).isNotEmpty().noneMatch(start -> start.contains("StateLoss"));
+        assertThat(met)
+                .contains(
+                        "powercut-while-signing",
+                        "powercut-while-collecting",
+                        "powercut-while-switching",
+                        "powercut-while-settling");
+    }
+
+    /** PBFT executes a batch before its decision is synced. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SIGNING", "COLLECTING", "SWITCHING", "SETTLING"})
+    void allMachinesLoseTheirPowerInOneStep(HandoverStep step) {
+        ScriptedChanges script = traced(plan("pbft"));
+        script.atFirst(
+                step,
+                first -> script.cluster.time.after(
+                        0, null, Activity.FAULT, () -> script.cluster.nodes.forEach(SimulatedNode::cutPower)));
+        CompletableFuture<?> unused = script.administrator.renew(TIMEOUT);
+        script.until("the power is cut", () -> !script.cluster.node(1).up());
+
+        script.heals();
+
+        assertThat(script.epoch()).isEqualTo(2);
+        assertThat(starts).noneMatch(start -> start.contains("StateLoss"));
+    }
+
+    /** The others need the old protocol of that replica to reach the end of the epoch. */
+    @Test
+    void allMoveOnWhenOneReplicaHasTheDecisionAndAnotherFallsSilent() {
+        ScriptedChanges script = traced(plan("pbft"));
+        script.atFirst(
+                HandoverStep.SIGNING,
+                first -> script.cluster.time.after(0, null, Activity.FAULT, () -> {
+                    script.cluster.node(first.number % 4 + 1).cutPower();
+                    for (SimulatedNode one : script.cluster.nodes) {
+                        script.cluster.nodes.forEach(other -> script.cluster.network.reset(one.number, other.number));
+                    }
+                }));
+
+        assertThat(script.renew().epoch()).isOne();
+
+        assertThat(script.cluster.nodes).filteredOn(SimulatedNode::up).hasSize(3);
+        script.heals();
+    }
+
+    private ScriptedChanges traced(SimulationPlan plan) {
+        Trace trace = (nanos, process, what, detail) -> {
+            if (what.equals("start")) {
+                starts.add(detail);
+            }
+        };
+        return ScriptedChanges.withGroups(plan.with(p -> p.trace = trace), 1);
+    }
+}

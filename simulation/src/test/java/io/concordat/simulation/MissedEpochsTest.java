@@ -1,0 +1,120 @@
+package io.concordat.simulation;
+
+import static io.concordat.simulation.ScriptedChanges.plan;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.change.ClusterMember;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Members that were away, are new, or have lost their disk reach the newest epoch. */
+class MissedEpochsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aMemberReturnsToIdleGroupsAfterThreeChanges(String protocol) {
+        ScriptedChanges script = new ScriptedChanges(
+                plan(protocol), cluster -> cluster.changes.groups() == 2 && cluster.changes.idleGroups());
+        script.run.clients.forEach(client -> client.rest(true));
+        script.run.clients.forEach(SimulatedClient::closeSession);
+        SimulatedNode away = script.cluster.node(2);
+        away.crash();
+        script.renew();
+        script.renew();
+        script.renew();
+
+        away.start();
+
+        script.until("it runs in the last epoch", () -> away.runsIn(3));
+        script.heals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aMemberReturnsAfterAllOthersWereReplaced(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 1);
+        script.change(next -> next.withGroup(Configurations.group(1, 0, next.epoch())));
+        SimulatedNode away = script.cluster.node(1);
+        away.crash();
+        int first = script.cluster.plan.nodes;
+        for (int node = 2; node <= first; node++) {
+            script.replace(node);
+        }
+        script.until("the removed nodes are gone", () -> script.cluster.nodes.size() == first);
+
+        away.start();
+
+        script.until("it runs in the last epoch", () -> away.runsIn(script.epoch()));
+        script.heals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aLearnerBehindASlowLinkIsPromotedWhileTheLogIsCompacted(String protocol) {
+        Map<String, String> often = Map.of("snapshot.every-commands", "5", "pbft.checkpoint-interval", "8");
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol, 4, often), 1);
+        for (SimulatedNode voter : script.cluster.nodes) {
+            script.cluster.network.link(voter.number, 5).distance(30 * ScriptedChanges.MILLI, 100_000);
+        }
+        int learner = script.addLearner();
+        script.pass(1_000);
+
+        script.change(next ->
+                next.withMember(next.roster().member(learner).orElseThrow().asVoter(true)));
+
+        assertThat(script.cluster.epochs.newest().roster().voters())
+                .extracting(ClusterMember::node)
+                .contains(learner);
+        script.heals();
+    }
+
+    @Test
+    void aWipedMemberDoesNotVoteInAnEpochInWhichItMayHaveVoted() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 1);
+        SimulatedNode leader = script.leader();
+        SimulatedNode behind = script.cluster.node(leader.number % 3 + 1);
+        SimulatedNode wiped = script.cluster.node(behind.number % 3 + 1);
+        behind.crash();
+        script.renew();
+        script.pass(200);
+        leader.crash();
+        wipe(wiped);
+        behind.start();
+        script.pass(3_000);
+        assertThat(script.cluster.nodes).noneMatch(node -> node.monitor.leads());
+
+        script.atFirst(HandoverStep.SETTLING, node -> script.isolate(leader, true));
+        leader.start();
+        script.pass(3_000);
+
+        assertThat(wiped.intact())
+                .as("without the only node that knows its vote")
+                .isFalse();
+        script.heals();
+    }
+
+    @Test
+    void aChangeBringsAWipedMemberBackWhileAnotherOneIsDead() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft", 5, Map.of()), 1);
+        script.renew();
+        SimulatedNode wiped = script.cluster.node(script.leader().number % 5 + 1);
+        script.cluster.node(wiped.number % 5 + 1).crash();
+        wipe(wiped);
+        script.pass(2_000);
+        assertThat(wiped.intact()).isFalse();
+
+        script.renew();
+
+        script.until("it votes again", wiped::intact);
+        script.heals();
+    }
+
+    private static void wipe(SimulatedNode node) {
+        node.crash();
+        node.disk.wipe();
+        node.files.forgetEpochs();
+        node.lostState();
+        node.start();
+    }
+}
