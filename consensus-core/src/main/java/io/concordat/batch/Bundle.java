@@ -271,12 +271,12 @@ public final class Bundle {
     private static Fields fields(Bytes header) throws MalformedException {
         ByteReader head = new ByteReader(header);
         int version = head.u8();
-        int kind = head.u8();
-        if (version != VERSION && (version != CHANGE_VERSION || kind != Kind.END.ordinal())) {
+        Kind kind = Kind.of(head.u8());
+        if (version != VERSION && (version != CHANGE_VERSION || kind != Kind.END)) {
             throw new MalformedException("bundle version " + version + ", expected " + VERSION);
         }
         Fields fields = new Fields(
-                Kind.of(kind),
+                kind,
                 head.raw(16),
                 head.u32(),
                 head.raw(16),

@@ -32,7 +32,8 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
     /** Whether the supplier returns the same machine each time. */
     @SuppressWarnings("ReferenceEquality")
     public boolean isOneObject() {
-        return create() == create();
+        StateMachine first = create();
+        return first == create();
     }
 
     /** For the first state of an epoch, whose predecessor has run {@code earlier}. */
