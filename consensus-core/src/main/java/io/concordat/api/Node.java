@@ -2,6 +2,7 @@ package io.concordat.api;
 
 import io.concordat.change.Configuration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A running node. Thread-safe. */
@@ -35,6 +36,14 @@ public interface Node extends AutoCloseable {
      */
     default AutoCloseable onConfigurationChange(Consumer<Configuration> listener) {
         return () -> {};
+    }
+
+    /**
+     * If this member is the group's Raft leader, it hands over to {@code node}. Completes within five seconds with the
+     * status after the attempt, which shows who leads. Throws like {@link #group}.
+     */
+    default CompletableFuture<GroupStatus> transferLeadership(String group, int node) {
+        return CompletableFuture.completedFuture(status(group));
     }
 
     /** Why this node is not ready, for all its groups; empty if it is ready. Never blocks. */

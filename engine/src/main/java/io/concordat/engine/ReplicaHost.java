@@ -166,6 +166,13 @@ public final class ReplicaHost implements AutoCloseable {
                 now.getAppliedIndex());
     }
 
+    /** As {@link io.concordat.api.Node#transferLeadership}. */
+    public CompletableFuture<GroupStatus> transferLeadership(int group, int node) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        replica(group).transferLeadership(node, () -> over.complete(null));
+        return over.thenApplyAsync(nothing -> status(group), ChangeFeed.LISTENERS);
+    }
+
     /** Whether storage or an invariant has failed: the node must be closed. */
     public boolean failed() {
         return failed.get();
@@ -267,7 +274,7 @@ public final class ReplicaHost implements AutoCloseable {
         all.forEach(r -> r.conditions().raise(Condition.CLOSED, "the node was closed"));
         stopBegun.complete(null);
         AtomicInteger leads = new AtomicInteger(all.size());
-        all.forEach(r -> r.transferLeadership(() -> {
+        all.forEach(r -> r.transferLeadership(0, () -> {
             if (leads.decrementAndGet() == 0) {
                 stopping.set(true);
                 stopNow(done);

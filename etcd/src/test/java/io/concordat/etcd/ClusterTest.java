@@ -8,10 +8,12 @@ import io.concordat.error.StartRefused;
 import io.concordat.etcd.RawClient.Exchange;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitResponse;
+import io.concordat.etcd.internal.wire.Kv.Done;
 import io.concordat.etcd.internal.wire.Kv.Empty;
 import io.concordat.etcd.internal.wire.Maintenance.HashRequest;
 import io.concordat.etcd.internal.wire.Maintenance.HashResponse;
 import io.concordat.etcd.internal.wire.Maintenance.HealthCheckResponse;
+import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
@@ -37,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -182,6 +185,16 @@ class ClusterTest {
     void aNodeWithoutAQuorumSaysSoAndCatchesUpLater() throws Exception {
         start("raft", 3);
         RawClient client = client(1);
+        Function<RawClient, String> toThree = node -> node.ask(
+                "Maintenance/MoveLeader",
+                MoveLeaderRequest.getDefaultInstance(),
+                "targetID: 3",
+                Done.getDefaultInstance());
+        assertThat(whenAvailable(() ->
+                        toThree.apply(client((int) Math.max(1, client.status().getLeader())))))
+                .startsWith("header");
+        assertThat(toThree.apply(client)).isEqualTo("FAILED_PRECONDITION etcdserver: not leader");
+        assertThat(client(3).status().getLeader()).isEqualTo(3);
         client.put("key: 'k'");
         Exchange<WatchResponse> strict = client.watch(true).send(RawClient.create("key: 'k'"));
         Exchange<WatchResponse> patient = client.watch(false).send(RawClient.create("key: 'k'"));

@@ -96,7 +96,9 @@ public record ClusterInit(
     }
 
     List<HostAddress> addresses() {
-        int ports = Settings.of(settingsOf(ConfigKey.Scope.NODE)).flag("http.enabled", false) ? 3 : 2;
+        String services = settingsOf(ConfigKey.Scope.CLUSTER).getOrDefault("services", "");
+        boolean etcd = List.of(services.split("\\s*,\\s*", -1)).contains("etcd");
+        int ports = etcd ? 4 : Settings.of(settingsOf(ConfigKey.Scope.NODE)).flag("http.enabled", false) ? 3 : 2;
         List<HostAddress> all = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
             HostAddress named = HostAddress.parse(hosts.get(hosts.size() == 1 ? 0 : i), basePort);

@@ -117,6 +117,11 @@ final class FormingNode implements Node, StartingNode {
     }
 
     @Override
+    public CompletableFuture<GroupStatus> transferLeadership(String group, int node) {
+        return await().transferLeadership(group, node);
+    }
+
+    @Override
     public Configuration configuration() {
         return await().configuration();
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,11 @@ abstract class HostedNode implements Node {
     @Override
     public AutoCloseable onStatusChange(String group, Consumer<GroupStatus> listener) {
         return host.onStatusChange(number(group), listener);
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> transferLeadership(String group, int node) {
+        return host.transferLeadership(number(group), node);
     }
 
     @Override

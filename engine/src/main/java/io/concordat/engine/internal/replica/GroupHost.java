@@ -299,13 +299,13 @@ public final class GroupHost {
         current.closed(client);
     }
 
-    /** {@code then} runs once another member leads or the transfer has failed. */
-    public void transferLeadership(Runnable then) {
+    /** To {@code node}, 0 for any other. {@code then} runs once another member leads or the transfer has failed. */
+    public void transferLeadership(int node, Runnable then) {
         Replica replica = current.get();
         if (replica == null) {
             then.run();
         } else {
-            replica.transferLeadership(then);
+            replica.transferLeadership(node, then);
         }
     }
 

@@ -394,8 +394,8 @@ final class Replica extends ReplicaLoop {
         reads.refuseAll(why);
     }
 
-    /** Transfers leadership away from this replica. {@code then} runs once another one leads or the transfer failed. */
-    void transferLeadership(Runnable then) {
+    /** To {@code node}, 0 for any other. {@code then} runs once another one leads or the transfer failed. */
+    void transferLeadership(int node, Runnable then) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         CompletableFuture<Void> unused = over.thenRun(then);
         postAlways(() -> {
@@ -404,7 +404,7 @@ final class Replica extends ReplicaLoop {
                 return;
             }
             loop.schedule(LONGEST_TRANSFER_NANOS, () -> over.complete(null));
-            guarded(() -> request(new AdminRequest.TransferLeadership(0), outcome -> over.complete(null)));
+            guarded(() -> request(new AdminRequest.TransferLeadership(node), outcome -> over.complete(null)));
         });
     }
 

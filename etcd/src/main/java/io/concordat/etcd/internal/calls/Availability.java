@@ -26,18 +26,12 @@ final class Availability {
     private final Set<Runnable> needLeader = ConcurrentHashMap.newKeySet();
     private volatile GroupStatus status = new GroupStatus("follower", 0, 0, 0, 0);
     private volatile boolean caughtUp;
-    private volatile long term;
     private long leaderlessSince = System.nanoTime();
 
     private record Waiter(long since, CompletableFuture<Boolean> served) {}
 
     GroupStatus status() {
         return status;
-    }
-
-    /** The highest that this node has seen. */
-    long term() {
-        return term;
     }
 
     boolean hasCaughtUp() {
@@ -75,7 +69,6 @@ final class Availability {
         if (next.leader() != 0) {
             leaderlessSince = now;
         }
-        term = Math.max(term, next.term());
         status = next;
         long leaderless = now - leaderlessSince;
         long patience = next.leader() != 0 ? CATCH_UP_NANOS : leaderless > OUTAGE_NANOS ? 0 : ELECTION_NANOS;

@@ -1,6 +1,8 @@
 package io.concordat.etcd.internal.calls;
 
 import io.concordat.api.GroupStatus;
+import io.concordat.api.Node;
+import io.concordat.api.ServiceFront;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.KeyRange;
@@ -44,7 +46,8 @@ public final class MaintenanceCalls {
 
     CompletableFuture<StatusResponse> status() {
         return store.local().thenApply(view -> {
-            GroupStatus status = store.availability.status();
+            GroupStatus status =
+                    backend.context().node().status(backend.context().group());
             ResponseHeader header = store.header(view.revision());
             StoreView.Figures figures = view.figures();
             StatusResponse.Builder response = StatusResponse.newBuilder()
@@ -121,14 +124,27 @@ public final class MaintenanceCalls {
                         scans);
     }
 
-    /** Only an administrator of the cluster may move its leader. */
+    /** As in etcd, the client must ask the leader. */
     CompletableFuture<Done> moveLeader(MoveLeaderRequest request) {
-        if (backend.members().get().stream().noneMatch(member -> member.getID() == request.getTargetID())) {
+        ServiceFront.Context context = backend.context();
+        long target = request.getTargetID();
+        if (context.protocol().equals("pbft")) {
+            throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: PBFT's primary cannot be chosen");
+        } else if (backend.members().get().stream().noneMatch(member -> member.getID() == target)) {
             throw EtcdError.BAD_TRANSFEREE.exception();
-        } else if (request.getTargetID() != store.availability.status().leader()) {
-            throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: use `concordat leader transfer`");
         }
-        return store.local().thenApply(view -> store.done(view.revision()));
+        return store.local().thenCompose(view -> {
+            Node node = context.node();
+            if (node.status(context.group()).leader() != node.id()) {
+                throw EtcdError.NOT_LEADER.exception();
+            }
+            return node.transferLeadership(context.group(), (int) target).thenApply(after -> {
+                if (after.leader() != target) {
+                    throw EtcdError.TIMED_OUT.exception();
+                }
+                return store.done(view.revision());
+            });
+        });
     }
 
     CompletableFuture<AuthStatusResponse> authStatus() {

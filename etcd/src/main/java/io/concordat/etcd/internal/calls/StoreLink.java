@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.calls;
 
 import io.concordat.api.Group;
+import io.concordat.api.GroupStatus;
 import io.concordat.api.Outcome;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
@@ -56,6 +57,9 @@ public final class StoreLink {
     private final long cluster;
     private final int node;
     private final AtomicLong answeredIndex = new AtomicLong();
+    /** It never falls: Patroni leaves a node whose term does. */
+    private final AtomicLong term = new AtomicLong();
+
     private final AtomicInteger writing = new AtomicInteger();
     private final AtomicBoolean spreadScheduled = new AtomicBoolean();
     private final AtomicBoolean preparing = new AtomicBoolean();
@@ -106,7 +110,10 @@ public final class StoreLink {
 
     private void tick() {
         long now = System.nanoTime();
-        availability.update(backend.context().node().status(backend.context().group()), now);
+        GroupStatus status = backend.context().node().status(backend.context().group());
+        // Views begin at 0, and terms at 1.
+        term.accumulateAndGet(status.term() + (byzantine ? 1 : 0), Math::max);
+        availability.update(status, now);
         views.failOverdue(now);
         if (!availability.hasCaughtUp()) {
             prepare();
@@ -147,7 +154,7 @@ public final class StoreLink {
                 .setClusterId(cluster)
                 .setMemberId(node)
                 .setRevision(revision)
-                .setRaftTerm(availability.term() + (byzantine ? 1 : 0))
+                .setRaftTerm(term.get())
                 .build();
     }
 

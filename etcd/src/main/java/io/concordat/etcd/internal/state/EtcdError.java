@@ -22,6 +22,7 @@ public enum EtcdError {
     LEASE_EXISTS(13, 9, "lease already exists"),
     NO_AUTHENTICATION(14, 9, "authentication is not enabled"),
     BAD_TRANSFEREE(15, 9, "bad leader transferee"),
+    NOT_LEADER(22, 9, "not leader"),
     COMPACTED(16, 11, "mvcc: required revision has been compacted"),
     FUTURE_REVISION(17, 11, "mvcc: required revision is a future revision"),
     TTL_TOO_LARGE(18, 11, "too large lease TTL"),
