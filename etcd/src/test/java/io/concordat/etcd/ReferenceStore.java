@@ -159,7 +159,7 @@ final class ReferenceStore {
         for (RequestOp op : path) {
             long asked = op.getRequestRange().getRevision();
             fail(asked > revision(), EtcdError.FUTURE_REVISION);
-            fail(asked > 0 && asked < compacted, EtcdError.COMPACTED);
+            fail(asked != 0 && asked < compacted, EtcdError.COMPACTED);
         }
         for (RequestOp op : path) {
             if (op.hasRequestPut()) {

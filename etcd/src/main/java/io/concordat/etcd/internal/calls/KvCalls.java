@@ -14,6 +14,7 @@ import io.concordat.etcd.internal.wire.Kv.RequestOp;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
 import io.concordat.etcd.internal.wire.Kv.TxnResponse;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -44,26 +45,25 @@ final class KvCalls {
 
     CompletableFuture<PutResponse> put(PutRequest request) {
         Requests.check(request);
-        if (request.getPrevKv()) {
-            return alone(RequestOp.newBuilder().setRequestPut(request))
-                    .thenApply(txn -> txn.getResponses(0).getResponsePut().toBuilder()
-                            .setHeader(txn.getHeader())
-                            .build());
+        CompletableFuture<StoreReply> written =
+                store.write(StoreCommand.newBuilder().setPut(request));
+        if (!request.getPrevKv()) {
+            return written.thenApply(reply -> PutResponse.newBuilder()
+                    .setHeader(store.header(reply.getRevision()))
+                    .build());
         }
-        return store.write(StoreCommand.newBuilder().setPut(request)).thenApply(reply -> PutResponse.newBuilder()
-                .setHeader(store.header(reply.getRevision()))
-                .build());
+        return written.thenCompose(
+                reply -> store.reaching(reply.getIndex()).thenApply(view -> view.answer(request, reply)
+                        .setHeader(store.header(reply.getRevision()))
+                        .build()));
     }
 
     CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-        return alone(RequestOp.newBuilder().setRequestDeleteRange(request))
+        RequestOp.Builder delete = RequestOp.newBuilder().setRequestDeleteRange(request);
+        return txn(TxnRequest.newBuilder().addSuccess(delete).build())
                 .thenApply(txn -> txn.getResponses(0).getResponseDeleteRange().toBuilder()
                         .setHeader(txn.getHeader())
                         .build());
-    }
-
-    private CompletableFuture<TxnResponse> alone(RequestOp.Builder operation) {
-        return txn(TxnRequest.newBuilder().addSuccess(operation).build());
     }
 
     CompletableFuture<TxnResponse> txn(TxnRequest request) {

@@ -1,6 +1,8 @@
 package io.concordat.etcd.internal.state;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.etcd.internal.wire.Kv.PutRequest;
+import io.concordat.etcd.internal.wire.Kv.PutResponse;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
 import io.concordat.etcd.internal.wire.Kv.RangeResponse;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
@@ -83,6 +85,11 @@ public final class StoreView {
     /** The response to an executed transaction. If it has ranges or asks for old values, this view must contain it. */
     public TxnResponse.Builder answer(TxnRequest txn, StoreReply reply) {
         return new TxnAnswer(reply, history, figures.whole()).answer(txn);
+    }
+
+    /** The response to an executed put that this view contains. */
+    public PutResponse.Builder answer(PutRequest put, StoreReply reply) {
+        return new TxnAnswer(reply.toBuilder().addWrites(1).build(), history, figures.whole()).put(put);
     }
 
     /** Each lease with the seconds that were granted. */

@@ -59,7 +59,7 @@ final class TxnAnswer {
         return Ranges.answer(request, source, place()).setHeader(header());
     }
 
-    private PutResponse.Builder put(PutRequest request) {
+    PutResponse.Builder put(PutRequest request) {
         PutResponse.Builder response = PutResponse.newBuilder();
         StoredEvent old = request.getPrevKv() ? reaching(before).get(Protobuf.bytes(request.getKey()), place()) : null;
         if (old != null) {

@@ -65,7 +65,12 @@ record TxnPath(List<Boolean> branches, List<RequestOp> operations) {
     /** Throws if a range on the way asks for a revision that the store does not have. */
     void checkRanges(long compacted, long current) {
         for (RequestOp op : operations) {
-            Ranges.checkRevision(op.getRequestRange().getRevision(), compacted, current);
+            long asked = op.getRequestRange().getRevision();
+            Ranges.checkRevision(asked, compacted, current);
+            // Only outside a transaction does etcd take every negative revision for the present one.
+            if (asked < 0 && asked < compacted) {
+                throw EtcdError.COMPACTED.exception();
+            }
         }
     }
 }
