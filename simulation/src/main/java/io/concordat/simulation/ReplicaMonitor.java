@@ -38,8 +38,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one replica of one group over all its incarnations and epochs: its synced disk, its log and its role. It passes every step to the
- * invariants.
+ * Follows one replica of one group over all its incarnations and epochs: its synced disk, its log and its role. It
+ * passes every step to the invariants.
  */
 final class ReplicaMonitor implements DiskImage.Listener {
     /** After this time the result of a recovery is on disk, unless the disk is stalled. */

@@ -38,9 +38,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * B28: changes any field of anything that the node sends: protocol messages, envelopes, snapshots, epochs, the first message of
- * a connection, and everything for clients. What it changes it signs again with its own key. It also withholds
- * messages, sends them late, repeats old ones, and sends messages that it has no reason to send.
+ * B28: changes any field of anything that the node sends: protocol messages, envelopes, snapshots, epochs, the first
+ * message of a connection, and everything for clients. What it changes it signs again with its own key. It also
+ * withholds messages, sends them late, repeats old ones, and sends messages that it has no reason to send.
  */
 final class AnyFieldAdversary extends Behaviour {
     private static final long LATEST_NANOS = 3_000_000_000L;
