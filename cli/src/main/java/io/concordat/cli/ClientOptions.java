@@ -241,7 +241,10 @@ public final class ClientOptions {
         } catch (ExecutionException e) {
             throw CommandFailed.of(e);
         } catch (TimeoutException e) {
-            throw new CommandFailed(ErrorCode.TIMEOUT, "no answer within " + timeout.toMillis() + "ms", "");
+            throw new CommandFailed(
+                    ErrorCode.TIMEOUT,
+                    timeout.isNegative() ? "no answer in time" : "no answer within " + timeout.toMillis() + "ms",
+                    "");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailed(ErrorCode.INTERNAL, "interrupted", "");

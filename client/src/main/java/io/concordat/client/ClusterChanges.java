@@ -87,7 +87,7 @@ public final class ClusterChanges {
                         return refreshed(deadline);
                     }
                     return poll.answers.isEmpty() && mayBeSlow(began, deadline)
-                            ? refreshed(deadline)
+                            ? paused().thenCompose(over -> refreshed(deadline))
                             : CompletableFuture.completedFuture(history.epoch());
                 });
     }
@@ -116,7 +116,7 @@ public final class ClusterChanges {
         long began = client.now();
         return Survey.take(client, graceNanos).thenCompose(survey -> {
             if (survey.reports().size() < survey.roster().oneCorrect() && mayBeSlow(began, deadline)) {
-                return answered(graceNanos, deadline);
+                return paused().thenCompose(over -> answered(graceNanos, deadline));
             }
             if (survey.roster().members().stream().map(survey::progress).noneMatch(MemberProgress::reachable)) {
                 throw survey.tooFewReports();
@@ -125,10 +125,17 @@ public final class ClusterChanges {
         });
     }
 
+    /** Members that refuse at once must not be asked in a tight loop. */
+    private CompletableFuture<Boolean> paused() {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        client.loop.schedule(client.setup.timeouts().longestBackoff(), () -> over.complete(true));
+        return over;
+    }
+
     /** Whether an attempt has timed out, and there is time for another. Dead members refuse a connection. */
     private boolean mayBeSlow(long began, long deadline) {
         long attempt = client.setup.timeouts().attempt();
-        return client.now() - began >= attempt && deadline - client.now() > attempt;
+        return (client.now() - began >= attempt || client.errors.someDialHangs()) && deadline - client.now() > attempt;
     }
 
     /**

@@ -484,6 +484,9 @@ public final class ClusterClient implements AutoCloseable {
         setup.dialer().dial(node, dialled);
         loop.schedule(setup.timeouts().attempt(), () -> {
             if (!dialled.open()) {
+                if (dialled.equals(connections.get(node))) {
+                    errors.dialTimedOut();
+                }
                 dialled.drop(ErrorCode.CONNECTION_LOST.name(), "node " + node + " does not accept connections");
             }
         });

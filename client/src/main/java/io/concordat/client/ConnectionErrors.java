@@ -5,6 +5,7 @@ import io.concordat.runtime.HostRuntime.Clock;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Why nodes could not be reached lately, so that a timeout can name its cause. Confined to the client's loop. */
 final class ConnectionErrors {
@@ -17,6 +18,7 @@ final class ConnectionErrors {
     private final boolean followsEpochs;
     private List<Integer> voters = List.of();
     private int witnesses;
+    private @Nullable Long dialTimedOutAt;
     private int tolerated;
     private final SortedMap<Integer, Failure> last = new TreeMap<>();
 
@@ -34,6 +36,15 @@ final class ConnectionErrors {
         witnesses = setup.replies().matchingReplies(voters.size());
         tolerated = setup.toleratedFaults();
         last.keySet().retainAll(voters);
+    }
+
+    void dialTimedOut() {
+        dialTimedOutAt = clock.monotonicNanos();
+    }
+
+    /** Whether a node has lately neither opened nor refused a connection. It may only be slow. */
+    boolean someDialHangs() {
+        return dialTimedOutAt != null && clock.monotonicNanos() - dialTimedOutAt <= RECENT_NANOS;
     }
 
     /** Whether no voter could be reached lately. */

@@ -354,7 +354,8 @@ final class RunningChange {
      * slow, and has time until the deadline.
      */
     private void unreachable(ClientException why, Map<Integer, ClientException> failures) {
-        boolean silent = failures.values().stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
+        boolean silent = client.errors.someDialHangs()
+                || failures.values().stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
         unreachableSince = silent ? Long.MAX_VALUE : Math.min(unreachableSince, client.now());
         boolean lasting = !silent
                 && client.now() - unreachableSince >= client.setup.timeouts().attempt();

@@ -103,6 +103,16 @@ class ClusterChangesTest {
     }
 
     @Test
+    void membersWhoseHandshakesTakeTooLongAreAwaited() {
+        nodes.network.opens = false;
+        CompletableFuture<Configuration> changed = changes.renew(Duration.ofSeconds(30));
+        nodes.run(Duration.ofSeconds(9));
+        nodes.network.opens = true;
+
+        assertThat(done(changed, Duration.ofSeconds(5)).epoch()).isEqualTo(1);
+    }
+
+    @Test
     void membersThatAreSlowForSomeSecondsAreAwaited() {
         List.of(1, 2, 3, 4).forEach(node -> nodes.node(node).silent = true);
         CompletableFuture<Configuration> read = changes.configuration(TIMEOUT);
