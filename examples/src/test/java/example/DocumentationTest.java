@@ -3,6 +3,7 @@ package example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.Concordat;
+import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
 import java.io.File;
@@ -36,6 +37,7 @@ class DocumentationTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```$");
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:public )?(?:final )?class (\\w+)");
     private static final Pattern PRINTS = Pattern.compile("// prints (.+)");
+    private static final Pattern PEER = Pattern.compile("(=127\\.0\\.0\\.1:)75\\d0");
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)(?:#[^)]*)?\\)");
     private static final Path ROOT = root();
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -65,7 +67,7 @@ class DocumentationTest {
         List<String> arguments = new ArrayList<>(List.of("-cp", CLASS_PATH, Programs.class.getName()));
         List<String> expected = new ArrayList<>();
         for (Path page : pages("docs/use")) {
-            String text = Files.readString(page);
+            String text = onFreePorts(Files.readString(page));
             List<String> blocks =
                     BLOCK.matcher(text).results().map(b -> b.group(1)).toList();
             if (!blocks.isEmpty()) {
@@ -77,7 +79,7 @@ class DocumentationTest {
             }
         }
         init("c", Map.of());
-        init("ledger", Map.of("groups", "ledger"));
+        writeSecret();
         assertThat(output(arguments)).contains(expected);
     }
 
@@ -88,8 +90,8 @@ class DocumentationTest {
                 .findFirst()
                 .orElseThrow()
                 .group(1);
-        assertThat(errorsAsModule(ledger)).isEmpty();
-        init("ledger", Map.of("groups", "ledger"));
+        assertThat(errorsAsModule(onFreePorts(ledger))).isEmpty();
+        writeSecret();
         assertThat(output(List.of("-p", "module" + File.pathSeparator + CLASS_PATH, "-m", "bank/bank.Ledger")))
                 .contains("alice has 5");
     }
@@ -128,6 +130,16 @@ class DocumentationTest {
     private void init(String cluster, Map<String, String> settings) throws Exception {
         int ports = PortAllocator.freeRun(30);
         new ClusterInit(home.resolve(cluster), "raft", 3, List.of("127.0.0.1"), ports, settings, false).write();
+    }
+
+    /** As the README's command, which needs openssl. */
+    private void writeSecret() throws IOException {
+        SecretFile.create(home.resolve("secret"), "0123456789abcdef".repeat(4) + "\n");
+    }
+
+    /** Others on this machine may use the ports in a list of peers. */
+    private static String onFreePorts(String text) {
+        return PEER.matcher(text).replaceAll(peer -> peer.group(1) + PortAllocator.freeRun(2));
     }
 
     /** It is no module of this build, because users copy it. */

@@ -151,7 +151,15 @@ public final class ClientOptions {
     }
 
     public Path directory() {
-        return located(cluster);
+        return reached(cluster, timeout);
+    }
+
+    /** As {@link #located}, but peers and a secret in the environment count before the nearest directory. */
+    public static Path reached(@Nullable Path named, Duration timeout) {
+        boolean chosen =
+                named != null || !Arguments.variable("CONCORDAT_CLUSTER").isEmpty();
+        Path ofPeers = chosen ? null : PeerDirectory.ofEnvironment(timeout);
+        return ofPeers == null ? located(named) : ofPeers;
     }
 
     /** The directory that is named, else the environment's, else the nearest one upward. */
@@ -171,7 +179,8 @@ public final class ClientOptions {
         }
         throw CommandFailed.usage(
                 "no cluster here: no cluster.toml in this directory or above it",
-                "--cluster DIR or CONCORDAT_CLUSTER, a directory written by `concordat init`");
+                "--cluster DIR or CONCORDAT_CLUSTER, a directory written by `concordat init`;"
+                        + " or CONCORDAT_PEERS and CONCORDAT_SECRET_FILE");
     }
 
     private static Path existing(Path directory, String origin) {

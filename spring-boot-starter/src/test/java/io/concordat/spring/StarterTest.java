@@ -2,7 +2,9 @@ package io.concordat.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.Concordat;
 import io.concordat.api.Node;
+import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatClient;
@@ -81,6 +83,39 @@ class StarterTest {
                     });
                     assertThat(health(client).getStatus()).isEqualTo(Status.DOWN);
                 });
+    }
+
+    @Test
+    void aClusterFormsFromPeersAndASecret() throws Exception {
+        Path secret = directory.resolve("secret");
+        SecretFile.create(secret, "0123456789abcdef0123456789abcdef");
+        int port = PortAllocator.freeRun(20);
+        String peers = "a=127.0.0.1:" + port + ",b=127.0.0.1:" + (port + 10);
+        ApplicationContextRunner first = WITH_MACHINE.withPropertyValues(
+                "concordat.member.directory=" + directory.resolve("a"),
+                "concordat.member.peers=" + peers,
+                "concordat.member.self=a",
+                "concordat.member.secret-file=" + secret);
+        first.withPropertyValues("concordat.member.settings.form.timeout=100ms")
+                .run(alone -> assertThat(alone).getFailure().hasMessageContaining("a has no cluster yet"));
+        ApplicationContextRunner remote = APPLICATION.withPropertyValues(
+                "concordat.client.peers=" + peers, "concordat.client.secret-file=" + secret);
+        try (Node second = Concordat.node(directory.resolve("b"))
+                .peers(peers)
+                .self("b")
+                .secret(secret)
+                .host("sum", Sum::new)
+                .start()) {
+            first.run(member -> {
+                assertThat(Sum.add(second, "sum", 5)).isEqualTo(5);
+                assertThat(count(member)).isEqualTo(1);
+                await(() -> health(member).getStatus().equals(Status.UP));
+                remote.run(client -> assertThat(count(client)).isEqualTo(2));
+            });
+        }
+        APPLICATION
+                .withPropertyValues("concordat.client.peers=" + peers)
+                .run(half -> assertThat(half).getFailure().hasStackTraceContaining("concordat.client.secret-file"));
     }
 
     @Test

@@ -33,7 +33,7 @@ public final class ChangeOptions {
     public final Output output = new Output();
 
     Path directory() {
-        return ClientOptions.located(cluster);
+        return ClientOptions.reached(cluster, timeout == null ? USUAL : timeout);
     }
 
     /** Connects as the administrator. {@code change} is repeated after a timeout during which a member has advanced. */

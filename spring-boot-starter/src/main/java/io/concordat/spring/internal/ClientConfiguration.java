@@ -27,6 +27,13 @@ public final class ClientConfiguration {
     @ConditionalOnMissingBean
     @Conditional(Configured.class)
     ConcordatClient concordatClient(ClientProperties client, MemberProperties member, List<Node> unusedNodes) {
+        Duration timeout = Objects.requireNonNullElse(client.timeout(), TIMEOUT);
+        String peers = client.peers();
+        String secret = client.secretFile();
+        if (peers != null && secret != null) {
+            return ConcordatClient.connectToPeers(
+                    peers, PropertyPaths.of("concordat.client.secret-file", secret), timeout);
+        }
         String file = client.file();
         String clusterFile = client.clusterFile();
         Path identity =
@@ -34,7 +41,7 @@ public final class ClientConfiguration {
         Path cluster = clusterFile == null
                 ? identity.resolveSibling("cluster.toml")
                 : PropertyPaths.of("concordat.client.cluster-file", clusterFile);
-        return ConcordatClient.connect(identity, cluster, Objects.requireNonNullElse(client.timeout(), TIMEOUT));
+        return ConcordatClient.connect(identity, cluster, timeout);
     }
 
     static final class Configured implements Condition {
@@ -43,6 +50,7 @@ public final class ClientConfiguration {
             Environment properties = context.getEnvironment();
             String mode = properties.getProperty("concordat.member.mode", "cluster");
             return properties.containsProperty("concordat.client.file")
+                    || properties.containsProperty("concordat.client.peers")
                     || (properties.containsProperty("concordat.member.directory")
                             && mode.strip().equalsIgnoreCase("cluster"));
         }

@@ -30,9 +30,17 @@ record HealthReport(String status, Map<String, Object> details) {
                 status,
                 Map.of(
                         "nodes",
-                        nodes.stream().map(Node::id).toList(),
+                        nodes.stream()
+                                .filter(HealthReport::hasNumber)
+                                .map(Node::id)
+                                .toList(),
                         "conditions",
                         conditions.stream().map(Condition::toString).toList()));
+    }
+
+    /** The application's own node may still wait for its peers. */
+    private static boolean hasNumber(Node node) {
+        return node.conditions().stream().map(Condition::code).noneMatch(Condition.FORMING::equals);
     }
 
     private static HealthReport ofClients(List<ConcordatClient> clients) {

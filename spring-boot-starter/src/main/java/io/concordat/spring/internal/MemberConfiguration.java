@@ -4,6 +4,7 @@ import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
+import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.spring.HostedMachine;
@@ -58,7 +59,20 @@ public final class MemberConfiguration {
             builder.set("client.timeout", timeout.toMillis() + "ms");
         }
         member.settingsByKey().forEach(builder::set);
-        return builder.onFailure(breakLiveness(context)).start();
+        return formed(builder.onFailure(breakLiveness(context)).start());
+    }
+
+    /** The client and the application's beans need the cluster's keys, so a member with peers waits for them here. */
+    private static Node formed(Node node) throws StartRefused {
+        try {
+            node.id();
+            return node;
+        } catch (RuntimeException e) {
+            node.close();
+            throw e.getCause() instanceof StartRefused refused
+                    ? refused
+                    : new StartRefused(ErrorCode.NOT_READY, String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** An application that only hosts machines would otherwise look healthy while the cluster lacks its member. */
@@ -107,5 +121,9 @@ public final class MemberConfiguration {
 
         @ConditionalOnProperty("concordat.member.mode")
         static final class HasMode {}
+
+        /** So that a missing directory is reported. */
+        @ConditionalOnProperty("concordat.member.peers")
+        static final class HasPeers {}
     }
 }

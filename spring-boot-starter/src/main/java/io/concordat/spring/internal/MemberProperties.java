@@ -5,6 +5,7 @@ import io.concordat.files.ConfigKeys;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -12,7 +13,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /** Described in {@code spring-configuration-metadata.json}. A misspelt name stops the start. */
 @ConfigurationProperties(prefix = "concordat.member", ignoreUnknownFields = false)
 record MemberProperties(
-        @Nullable String directory, @DefaultValue("cluster") Mode mode, @DefaultValue Map<String, String> settings) {
+        @Nullable String directory,
+        @Nullable String peers,
+        @Nullable String self,
+        @Nullable String secretFile,
+        @DefaultValue("cluster") Mode mode,
+        @DefaultValue Map<String, String> settings) {
     enum Mode {
         CLUSTER,
         SINGLE,
@@ -25,6 +31,11 @@ record MemberProperties(
      */
     Map<String, String> settingsByKey() {
         Map<String, String> byKey = new LinkedHashMap<>();
+        Optional.ofNullable(peers).ifPresent(list -> byKey.put("form.peers", list));
+        Optional.ofNullable(self).ifPresent(name -> byKey.put("form.self", name));
+        Optional.ofNullable(secretFile)
+                .map(file -> PropertyPaths.of("concordat.member.secret-file", file))
+                .ifPresent(file -> byKey.put("form.secret-file", file.toString()));
         settings.forEach((spelling, value) -> byKey.putIfAbsent(key(spelling), value));
         return byKey;
     }
@@ -44,7 +55,7 @@ record MemberProperties(
     Path home() {
         if (directory == null || directory.isBlank()) {
             throw new IllegalArgumentException("concordat.member.directory is empty: name the directory of this member,"
-                    + " such as DIR/node-1 after `concordat init DIR`");
+                    + " such as DIR/node-1 after `concordat init DIR`, or an empty one with concordat.member.peers");
         }
         return PropertyPaths.of("concordat.member.directory", directory);
     }

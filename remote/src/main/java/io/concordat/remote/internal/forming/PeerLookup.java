@@ -73,10 +73,11 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
     public static PeerLookup find(String peers, Path secretFile, Duration timeout) {
         List<Peer> all = Peer.parseList(peers);
         ClusterSecret secret = readSecret(secretFile);
-        long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         Map<Peer, Answer> answers = new ConcurrentHashMap<>();
         CompletableFuture<Answer.Formed> found = new CompletableFuture<>();
         try (GuestTransport transport = new GuestTransport(secret, Ed25519Key.generate(new SecureRandom()))) {
+            // Not earlier: a busy machine takes seconds to load the classes of TLS.
+            long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
             while (true) {
                 CompletableFuture<?> round = CompletableFuture.allOf(all.stream()
                         .map(peer -> ask(transport, peer, new Question("", peer.name(), false))
