@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FormingNode implements Node, StartingNode {
     private static final Duration CLOSING = Duration.ofMinutes(2);
+    private static final Duration OTHERS_START = Duration.ofSeconds(30);
 
     private final FormingProgress progress;
     private final Duration timeout;
@@ -59,7 +60,7 @@ final class FormingNode implements Node, StartingNode {
                 stored = forming.run();
             }
             if (stored && !progress.isStopped()) {
-                running.complete(member.start(failed, UnaryOperator.identity()));
+                running.complete(withQuorum(member.start(failed, UnaryOperator.identity())));
             }
         } catch (IOException | StartRefused | ConfigRefused e) {
             fail(HostedNode.refused(e), failed);
@@ -68,6 +69,15 @@ final class FormingNode implements Node, StartingNode {
         } finally {
             running.completeExceptionally(new IllegalStateException("the node is closed"));
         }
+    }
+
+    /** The other founders start after the first one. That time must not count against the program's first command. */
+    private RunningNode withQuorum(RunningNode node) {
+        long deadline = System.nanoTime() + OTHERS_START.toNanos();
+        while (!node.ready() && !node.failed() && !progress.isStopped() && deadline - System.nanoTime() > 0) {
+            progress.pause(Duration.ofMillis(20));
+        }
+        return node;
     }
 
     private void fail(StartRefused why, Consumer<String> failed) {
