@@ -39,6 +39,7 @@ tests:
     input_series:
       - {series: 'concordat_condition{job="concordat",node="1",group="main",condition="behind"}', values: 1x9}
       - {series: 'concordat_condition{job="concordat",node="2",group="main",condition="disk-full"}', values: 0 0 1x7}
+      - {series: 'concordat_condition{job="concordat",node="3",group="main",condition="joining"}', values: 1x9}
     alert_rule_test:
       - {alertname: ConcordatMemberNotReady, eval_time: 4m}
       - alertname: ConcordatMemberNotReady
@@ -46,6 +47,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, node: "1", group: main, condition: behind, severity: warning}
             exp_annotations: {summary: "Node 1 is not ready in group main: behind."}
+          - exp_labels: {job: concordat, node: "3", group: main, condition: joining, severity: warning}
+            exp_annotations: {summary: "Node 3 is not ready in group main: joining."}
       - {alertname: ConcordatMemberBroken, eval_time: 1m}
       - alertname: ConcordatMemberBroken
         eval_time: 3m

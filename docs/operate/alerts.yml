@@ -24,7 +24,7 @@ groups:
           summary: "Group {{ $labels.group }} has no ready leader, so commands fail. Start the members that are down."
 
       - alert: ConcordatMemberNotReady
-        expr: concordat_condition{condition=~"no-quorum|behind|recovery"} == 1
+        expr: concordat_condition{condition=~"no-quorum|behind|recovery|joining|removed"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -72,6 +72,7 @@ final class NodeMeters {
             Condition.NO_QUORUM,
             Condition.BEHIND,
             Condition.RECOVERY,
+            Condition.JOINING,
             Condition.DISK_FULL,
             Condition.STATES_DIFFER,
             Condition.MACHINE_BLOCKED,

@@ -4,11 +4,15 @@ import static io.concordat.node.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Command;
+import io.concordat.api.Condition;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -51,6 +55,23 @@ class NodeMetricsTest {
             assertThat(registry.get("concordat.machine").gauges())
                     .singleElement()
                     .satisfies(gauge -> assertThat(gauge.value()).isEqualTo(7));
+        }
+    }
+
+    @Test
+    void everyConditionOfARunningMemberHasAGauge() throws IllegalAccessException {
+        List<String> codes = new ArrayList<>();
+        for (Field constant : Condition.class.getFields()) {
+            codes.add((String) constant.get(null));
+        }
+        // A node has no meters before it has a cluster, or after it is closed.
+        codes.removeAll(List.of(Condition.FORMING, Condition.CLOSED));
+        try (TestCluster cluster =
+                TestCluster.raft(1).host("g", LastCommand::new).start()) {
+            new NodeMetrics(cluster.node(1)).bindTo(registry);
+            assertThat(registry.get("concordat.condition").tag("group", "g").gauges())
+                    .extracting(gauge -> gauge.getId().getTag("condition"))
+                    .containsExactlyInAnyOrderElementsOf(codes);
         }
     }
 
