@@ -20,8 +20,14 @@ public interface ServiceFront {
     void attach(StateMachine machine);
 
     /**
-     * Called when the node runs and its group mounts the service. The node closes the result before it stops, and when
-     * the service is removed.
+     * Called before the node agrees to add the service to a running cluster; it may block. A service cannot be removed
+     * again, and a node does not start without its fronts. So throw here what {@link #start} would throw.
+     */
+    default void check(Context context) throws StartRefused {}
+
+    /**
+     * Called when the node runs and its group mounts the service. The node closes the result before it stops. After a
+     * change of its address it closes the result and calls this again.
      *
      * @throws StartRefused for a setting that cannot be used, or a port that is taken
      */

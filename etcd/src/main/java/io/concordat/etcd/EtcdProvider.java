@@ -44,6 +44,11 @@ public final class EtcdProvider implements ServiceProvider {
         }
 
         @Override
+        public void check(Context context) throws StartRefused {
+            RunningEndpoint.check(context);
+        }
+
+        @Override
         public AutoCloseable start(Context context) throws StartRefused {
             return RunningEndpoint.start(context, views, true);
         }

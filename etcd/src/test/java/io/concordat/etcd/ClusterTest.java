@@ -1,6 +1,7 @@
 package io.concordat.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.concordat.api.Group;
@@ -29,7 +30,10 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,6 +246,34 @@ class ClusterTest {
                     .isTrue();
             assertThat(client.status().getRaftTerm()).isGreaterThan(term);
         }
+    }
+
+    /** Services cannot be removed again, and a node does not start without its port. */
+    @Test
+    void theServiceIsNotAddedWhereItsPortCouldNotBeOpened() throws Exception {
+        create("raft", 1, "counter");
+        Path own = home.resolve("node-1/node.toml");
+        String plain = Files.readString(own);
+        restartWith(own, plain + "\netcd.client-ca = \"missing.crt\"\n");
+        try (ConcordatAdmin connected = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
+            ConcordatAdmin admin = connected.within(Duration.ofSeconds(RawClient.WAIT_SECONDS));
+            assertThatThrownBy(() -> admin.set("services", "counter,etcd"))
+                    .hasMessageContainingAll("WRONG_CONFIGURATION", "node 1", "etcd.client-ca");
+
+            restartWith(own, plain);
+            try (ServerSocket taken = new ServerSocket(port(1), 1, InetAddress.getLoopbackAddress())) {
+                assertThatThrownBy(() -> admin.set("services", "counter,etcd"))
+                        .hasMessageContainingAll("WRONG_CONFIGURATION", taken.getLocalPort() + " cannot be opened");
+            }
+            assertThat(admin.set("services", "counter,etcd").epoch()).isEqualTo(1);
+            whenAvailable(() -> client(1).range("key: 'k'"));
+        }
+    }
+
+    private void restartWith(Path own, String settings) throws Exception {
+        nodes.get(1).close();
+        Files.writeString(own, settings);
+        startNode(1);
     }
 
     @Test

@@ -103,11 +103,12 @@ final class NetworkEpochs extends NodeEpochs {
     }
 
     @Override
-    void checkHere(Configuration next) {
+    void checkHere(Configuration next) throws StartRefused {
         ConfigurationChecks.ofAddresses(next);
         if (next.roster().member(parts.self()).isPresent()) {
             HeapBudget.check(
                     next.settings(), next.groups().size(), directory.own().heapBytes());
+            fronts.check(next);
         }
     }
 

@@ -196,7 +196,7 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
     }
 
     /** The checks that depend on the kind of node. Throws {@link ConfigRefused}. */
-    void checkHere(Configuration next) {}
+    void checkHere(Configuration next) throws StartRefused {}
 
     @Override
     public Bytes newKey() throws IOException {

@@ -3,8 +3,11 @@ package io.concordat.node;
 import io.concordat.api.Node;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -19,7 +22,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The fronts of a node's services. Each runs while its group mounts the service. Thread-safe. */
 final class ServiceFronts implements AutoCloseable {
@@ -27,6 +32,10 @@ final class ServiceFronts implements AutoCloseable {
     private final Settings own;
     private final Map<Mount, Optional<ServiceFront>> known = new ConcurrentHashMap<>();
     private final Map<Mount, AutoCloseable> running = new HashMap<>();
+    /** By the name of the group; null until the node runs. */
+    private @Nullable Function<String, ServiceFront.Context> contexts;
+
+    private List<Mount> mounted = List.of();
     private boolean closed;
 
     private record Mount(String group, String service) {}
@@ -48,8 +57,10 @@ final class ServiceFronts implements AutoCloseable {
 
     /** Starts and stops fronts so that they match the services that {@code cluster} names now. */
     synchronized void follow(Node node, Supplier<ClusterFile> cluster) throws StartRefused {
+        Function<String, ServiceFront.Context> around = group -> new Around(node, group, cluster, own, home);
+        contexts = around;
         List<GroupEntry> groups = closed ? List.of() : cluster.get().groups();
-        List<Mount> mounted = groups.stream()
+        mounted = groups.stream()
                 .flatMap(group -> group.services().stream().map(service -> new Mount(group.name(), service)))
                 .toList();
         for (Mount mount : List.copyOf(running.keySet())) {
@@ -60,7 +71,27 @@ final class ServiceFronts implements AutoCloseable {
         for (Mount mount : mounted) {
             Optional<ServiceFront> front = front(mount);
             if (front.isPresent() && !running.containsKey(mount)) {
-                running.put(mount, front.get().start(new Around(node, mount.group(), cluster, own, home)));
+                running.put(mount, front.get().start(around.apply(mount.group())));
+            }
+        }
+    }
+
+    /** Refuses {@code next} if it adds a service whose front could not start here. */
+    synchronized void check(Configuration next) throws StartRefused {
+        if (contexts == null) {
+            throw new StartRefused(ErrorCode.NOT_READY, "it is starting");
+        }
+        for (GroupDefinition group : next.groups()) {
+            for (String service : group.services()) {
+                Mount mount = new Mount(group.name(), service);
+                Optional<ServiceFront> added = mounted.contains(mount) ? Optional.empty() : front(mount);
+                try {
+                    if (added.isPresent()) {
+                        added.get().check(contexts.apply(group.name()));
+                    }
+                } catch (StartRefused e) {
+                    throw new StartRefused(ErrorCode.WRONG_CONFIGURATION, String.valueOf(e.getMessage()), e);
+                }
             }
         }
     }

@@ -17,6 +17,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -64,6 +65,26 @@ public final class RunningEndpoint implements AutoCloseable {
         });
     }
 
+    /** Throws what {@link #start} would throw now. */
+    public static void check(ServiceFront.Context context) throws StartRefused {
+        EtcdSettings settings = new EtcdSettings(context);
+        settings.check();
+        InetSocketAddress address = settings.address();
+        SslContext unused = settings.tls(address);
+        try (ServerSocket trial = new ServerSocket()) {
+            trial.setReuseAddress(true);
+            trial.bind(address);
+        } catch (IOException e) {
+            throw cannotOpen(address, e);
+        }
+    }
+
+    private static StartRefused cannotOpen(InetSocketAddress address, IOException e) {
+        String why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
+        String where = address.getHostString() + ":" + address.getPort();
+        return new StartRefused(ErrorCode.NOT_READY, "the etcd port " + where + " cannot be opened: " + why, e);
+    }
+
     /** {@code mounted}: whether the store is one of the group's services, and not its only machine. */
     public static RunningEndpoint start(ServiceFront.Context context, AppliedViews views, boolean mounted)
             throws StartRefused {
@@ -83,9 +104,7 @@ public final class RunningEndpoint implements AutoCloseable {
             endpoint.open(backend, address, tls, settings.progressNanos());
         } catch (IOException e) {
             endpoint.close();
-            String why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
-            String where = address.getHostString() + ":" + address.getPort();
-            throw new StartRefused(ErrorCode.NOT_READY, "the etcd port " + where + " cannot be opened: " + why, e);
+            throw cannotOpen(address, e);
         } catch (RuntimeException | Error e) {
             endpoint.close();
             throw e;
