@@ -1,6 +1,9 @@
 # A cluster that changes under load; sourced after lib.sh. DIR is the directory of the cluster.
 
-c() { "$CONCORDAT" "$@" --cluster "$DIR" -o json; }
+# A script that ends early leaves no bench behind.
+trap 'kill $(jobs -p) 2> /dev/null; tidy_up' EXIT
+
+c() { "$CONCORDAT" "$@" --cluster "$DIR" --timeout 60s -o json; }
 
 # begin_load NAME: a bench that runs until end_load; its pid is LOAD. RATE limits it to so many operations a second.
 begin_load() {

@@ -17,7 +17,7 @@ await_quiet
 DIR="$WORK/switch"
 new_cluster switch --nodes 4 --set jvm.heap=256MiB || exit 1
 begin_load switch
-"$CONCORDAT" lock run held --cluster "$DIR" --ttl 10s -- \
+"$CONCORDAT" lock run held --cluster "$DIR" --ttl 10s --timeout 60s -- \
   sh -c 'echo "$CONCORDAT_FENCE" > "$0/fence"; while [ -d "$0" ] && [ ! -f "$0/release" ]; do sleep 0.2; done' "$WORK" &
 HOLDER=$!
 soon test -s "$WORK/fence" || exit 1
