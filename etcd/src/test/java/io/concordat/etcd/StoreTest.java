@@ -166,6 +166,37 @@ class StoreTest {
     }
 
     @Test
+    void aRestoreSkipsToTheFloorAndEndsTheHistory() {
+        long floor = 1_800_000_000_000_000L;
+        run("rules { quota_bytes: 1000000 retention_nanos: " + 100 * SECOND + " retention_revisions: 50 }");
+        run("grant { ID: 1 TTL: 10 }");
+        run("put { key: 'leased' lease: 1 }");
+        List.of("kept", "kept", "gone").forEach(key -> put(key, 1));
+        run("compact: 3");
+        run("txn { success { request_delete_range { key: 'gone' } } }");
+        store.restored(floor);
+        pass(0);
+        StoreView.Figures restored = view.figures();
+        assertThat(List.of(restored.revision(), restored.compacted(), restored.outdatedBytes()))
+                .containsExactly(floor, floor, 0L);
+        open();
+        assertThat(view.figures()).isEqualTo(restored);
+        assertThat(keys()).containsExactly("kept", "leased");
+
+        pass(10 * SECOND);
+        put("kept", 1);
+        pass(200 * SECOND);
+        pass(SECOND);
+        assertThat(view.figures().whole()).isEqualTo(floor + 2);
+        assertThat(view.figures().outdatedBytes()).isZero();
+        assertThat(keys()).containsExactly("kept");
+
+        store.restored(floor);
+        open();
+        assertThat(view.revision()).isEqualTo(floor + 3);
+    }
+
+    @Test
     void partsAreAssembledOnceAndLeftOnesAreDropped() {
         ByteString put = Texts.parse(StoreCommand.getDefaultInstance(), "put { key: 'k' value: 'large' }")
                 .toByteString();

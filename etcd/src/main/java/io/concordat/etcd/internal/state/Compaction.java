@@ -39,6 +39,7 @@ final class Compaction {
             cursor = new Place(stored.u64(16), (int) stored.u64(24));
             nextSlice = stored.u64(32);
             revisionAtLastSlice = stored.u64(40);
+            keyspace.skipTo(compacted);
         }
     }
 
@@ -61,6 +62,17 @@ final class Compaction {
             nextSlice = now + DELAY_NANOS;
             revisionAtLastSlice = keyspace.revision();
         }
+        store();
+    }
+
+    /** Skips to a later revision and compacts there. It clears at once, because a pass cannot walk over the gap. */
+    void restartAt(long revision) {
+        keyspace.skipTo(revision);
+        keyspace.clearAll();
+        compacted = revision;
+        whole = revision;
+        cursor = Place.after(revision);
+        nextSlice = NEVER;
         store();
     }
 

@@ -219,6 +219,12 @@ public final class EtcdStore implements StateMachine {
         store.compaction.expire(rules, due.clusterNanos());
     }
 
+    /** Clients hold revisions that were lost. These become compacted ones, so watchers must read anew. */
+    @Override
+    public void restored(long floor) {
+        store().compaction.restartAt(Math.max(floor, store().keyspace.revision() + 1));
+    }
+
     /** The query, and a command that is one small put or one renewal. Others may touch any number of keys. */
     @Override
     public boolean isFast(Bytes request) {

@@ -31,7 +31,7 @@ final class Keyspace {
         });
     }
 
-    /** The last complete revision. Its events are never cleared, so it survives a restart. */
+    /** The last complete revision. Its events are never cleared, so it survives a restart; see {@link #skipTo}. */
     long revision() {
         return revision;
     }
@@ -106,6 +106,11 @@ final class Keyspace {
         parts = 0;
     }
 
+    /** Leaves out the revisions up to {@code target}. No event records that, so it must be repeated at each start. */
+    void skipTo(long target) {
+        revision = Math.max(revision, target);
+    }
+
     private void append(StoredEvent event, @Nullable StoredEvent old) {
         Place place = next();
         parts++;
@@ -126,6 +131,14 @@ final class Keyspace {
         if (oldLease != event.lease() && event.lease() != 0) {
             leased = leased.with(Bytes.concat(Leases.key(event.lease()), key), true);
         }
+    }
+
+    /** Removes all events that a compaction at the present revision makes needless. */
+    void clearAll() {
+        index.scan(KeyRange.ALL, (key, versions) -> {
+            clearBefore(history().existing(versions.newest()), revision);
+            return true;
+        });
     }
 
     /** Removes the earlier events of this one's key. A delete goes as well, unless watchers can still ask for it. */

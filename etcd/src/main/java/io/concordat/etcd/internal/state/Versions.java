@@ -49,6 +49,10 @@ final class Versions {
         return placeAt(from);
     }
 
+    Place newest() {
+        return placeAt(to - 2);
+    }
+
     /** The put that is in force just before {@code limit}; null if the key does not exist then. */
     @Nullable
     Place before(Place limit) {
