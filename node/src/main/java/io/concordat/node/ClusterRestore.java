@@ -7,6 +7,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Invitation;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
@@ -234,7 +235,7 @@ public final class ClusterRestore {
         agreed.remove("protocol");
         return Configuration.first(
                 new Roster(layout.protocol(), members),
-                saved.clients(),
+                Invitation.withoutNodeNumbers(saved.clients()),
                 saved.groups(),
                 ConfigKeys.explicit(Settings.of(agreed)),
                 saved.revision());

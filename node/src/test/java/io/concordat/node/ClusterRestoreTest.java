@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.EnrolledClient;
+import io.concordat.client.MemberAddress;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;
@@ -125,6 +127,34 @@ class ClusterRestoreTest {
         try (TicketCluster one = new TicketCluster(home.resolve("one")).startAll()) {
             assertThat(one.add(0)).isEqualTo(7);
             assertThat(TicketCluster.add(one.client().group("more"), 0)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void nodesJoinARestoredClusterUnderNumbersThatTheOldOneHadGivenOut() throws Exception {
+        Path file = home.resolve("grown.backup");
+        Duration patience = Duration.ofMinutes(1);
+        int port = PortAllocator.freeRun(20);
+        MemberAddress second = new MemberAddress("127.0.0.1", port, port + 1);
+        try (TicketCluster old =
+                        TicketCluster.init(home.resolve("c"), "raft", 1).startAll();
+                ConcordatAdmin admin = old.admin()) {
+            Invitations.join(Invitations.invite(admin, second, patience, false), old.home(2), Map.of(), patience);
+            Invitations.invite(admin, new MemberAddress("127.0.0.1", port + 10, port + 11), patience, false);
+            admin.backup(file);
+        }
+        ClusterRestore.from(file).into(home.resolve("again"));
+        try (TicketCluster again = new TicketCluster(home.resolve("again")).startAll();
+                ConcordatAdmin admin = again.admin()) {
+            List<EnrolledClient> restored = admin.clients();
+            JoinToken token = Invitations.invite(admin, second, patience, false);
+            assertThat(Invitations.join(token, again.home(2), Map.of(), patience)
+                            .node())
+                    .isEqualTo(2);
+            assertThat(restored).extracting(EnrolledClient::name).containsOnly("");
+            try (ConcordatClient program = again.connect(home.resolve("c/node-2/client.toml"))) {
+                assertThat(TicketCluster.add(program.group("main"), 1)).isEqualTo(1);
+            }
         }
     }
 

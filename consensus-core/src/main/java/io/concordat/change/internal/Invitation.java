@@ -101,6 +101,20 @@ public record Invitation(int node, long expires, boolean promotes) {
         return next.withClients(clients);
     }
 
+    /**
+     * The clients for a cluster whose nodes are numbered anew. Tokens end. The client keys of joined nodes stay valid
+     * and lose their names, which later nodes with these numbers need.
+     */
+    public static List<EnrolledClient> withoutNodeNumbers(List<EnrolledClient> clients) {
+        return clients.stream()
+                .filter(client -> of(client).map(Invitation::hasJoined).orElse(true))
+                .map(client ->
+                        of(client).isPresent() || OF_NODE.matcher(client.name()).matches()
+                                ? new EnrolledClient("", client.key(), client.admin())
+                                : client)
+                .toList();
+    }
+
     private static boolean isOfRemovedNode(EnrolledClient client, Configuration next) {
         Matcher name = OF_NODE.matcher(client.name());
         if (client.admin() || !name.matches()) {
