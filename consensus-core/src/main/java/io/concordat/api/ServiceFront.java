@@ -26,8 +26,8 @@ public interface ServiceFront {
     default void check(Context context) throws StartRefused {}
 
     /**
-     * Called when the node runs and its group mounts the service. The node closes the result before it stops. After a
-     * change of its address it closes the result and calls this again.
+     * Called when the node runs and its group mounts the service. The node closes the result before it stops, and when
+     * it is removed. After a change of its address it closes the result and calls this again.
      *
      * @throws StartRefused for a setting that cannot be used, or a port that is taken
      */
@@ -48,6 +48,11 @@ public interface ServiceFront {
 
         /** The host and the base port of each member, by its number. The addresses are not resolved. */
         SortedMap<Integer, InetSocketAddress> members();
+
+        /** False for a learner, which may not run yet. */
+        default boolean votes(int member) {
+            return true;
+        }
 
         /** The agreed settings and those of this node, as far as they differ from their defaults. */
         Settings settings();

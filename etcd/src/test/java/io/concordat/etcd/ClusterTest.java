@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.concordat.api.Group;
+import io.concordat.client.MemberAddress;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.RawClient.Exchange;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
@@ -14,9 +15,14 @@ import io.concordat.etcd.internal.wire.Kv.Empty;
 import io.concordat.etcd.internal.wire.Maintenance.HashRequest;
 import io.concordat.etcd.internal.wire.Maintenance.HashResponse;
 import io.concordat.etcd.internal.wire.Maintenance.HealthCheckResponse;
+import io.concordat.etcd.internal.wire.Maintenance.Member;
+import io.concordat.etcd.internal.wire.Maintenance.MemberListResponse;
 import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import io.concordat.node.ClusterInit;
+import io.concordat.node.ClusterRestore;
+import io.concordat.node.Invitations;
+import io.concordat.node.JoinToken;
 import io.concordat.node.PortAllocator;
 import io.concordat.node.RunningNode;
 import io.concordat.remote.ConcordatAdmin;
@@ -56,6 +62,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes on real ports, as {@code init --set services=...,etcd} makes them. */
 @Timeout(180)
 class ClusterTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(RawClient.WAIT_SECONDS);
+
     @TempDir
     Path home;
 
@@ -225,10 +233,10 @@ class ClusterTest {
     @Test
     void aRunningClusterAddsTheServiceAndAWatchOutlastsLaterChanges() throws Exception {
         create("raft", 3, "counter");
-        Group main = nodes.get(1).group("main").within(Duration.ofSeconds(RawClient.WAIT_SECONDS));
+        Group main = nodes.get(1).group("main").within(PATIENCE);
         main.submit(new byte[0]).get().orThrow();
         try (ConcordatAdmin connected = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
-            ConcordatAdmin admin = connected.within(Duration.ofSeconds(RawClient.WAIT_SECONDS));
+            ConcordatAdmin admin = connected.within(PATIENCE);
             admin.set("services", "counter,etcd");
             // Each client connects anew, until the port is open.
             whenAvailable(() -> client(2).range("key: 'k'"));
@@ -274,6 +282,69 @@ class ClusterTest {
         nodes.get(1).close();
         Files.writeString(own, settings);
         startNode(1);
+    }
+
+    @Test
+    void aRestoreRepeatsNoRevisionAndCancelsOldWatches(@TempDir Path other) throws Exception {
+        start("raft", 1);
+        client(1).put("k", Texts.bytes("saved"));
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
+            admin.within(PATIENCE).backup(other.resolve("backup"));
+        }
+        long lost = client(1).put("k", Texts.bytes("lost"));
+        nodes.remove(1).close();
+        home = other.resolve("restored");
+        long floor = ClusterRestore.from(other.resolve("backup")).into(home).floor();
+        startNode(1);
+        awaitServing(1);
+
+        RawClient client = client(1);
+        assertThat(client.range("key: 'k'")).contains("revision: " + floor, "mod_revision: 2 ", "saved");
+        Exchange<WatchResponse> old =
+                client.watch(false).send(RawClient.create("key: 'k' start_revision: " + (lost + 1)));
+        assertThat(old.next().getCreated()).isTrue();
+        assertThat(old.next().getCompactRevision()).isEqualTo(floor);
+        Exchange<WatchResponse> fresh = client.watch(false).send(RawClient.create("key: 'k' start_revision: " + floor));
+        fresh.next();
+        assertThat(client.put("k", ByteString.EMPTY)).isEqualTo(floor + 1);
+        assertThat(fresh.next().getEvents(0).getKv().getModRevision()).isEqualTo(floor + 1);
+    }
+
+    @Test
+    void aLearnerIsListedAsOneAndARemovedMemberSendsItsClientsAway() throws Exception {
+        start("raft", 1);
+        int port = PortAllocator.freeRun(10);
+        try (ConcordatAdmin connected = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
+            ConcordatAdmin admin = connected.within(PATIENCE);
+            JoinToken token =
+                    Invitations.invite(admin, new MemberAddress("127.0.0.1", port, port + 1), PATIENCE, false);
+            Invitations.join(token, home.resolve("node-2"), Map.of(), PATIENCE);
+            startNode(2);
+            RawClient joined = new RawClient(port + 3);
+            clients.add(joined);
+            whenAvailable(() -> joined.put("key: 'k'"));
+            assertThat(joined.status().getIsLearner()).isTrue();
+            Empty none = Empty.getDefaultInstance();
+            assertThat(joined.call("Cluster/MemberList", none, MemberListResponse.getDefaultInstance())
+                            .next()
+                            .getMembersList())
+                    .extracting(Member::getIsLearner)
+                    .containsExactly(false, true);
+            RawClient first = client(1);
+            assertThat(first.ask(
+                            "Maintenance/MoveLeader",
+                            MoveLeaderRequest.getDefaultInstance(),
+                            "targetID: 2",
+                            Done.getDefaultInstance()))
+                    .isEqualTo("FAILED_PRECONDITION etcdserver: bad leader transferee");
+
+            Exchange<WatchResponse> watch = first.watch(false).send(RawClient.create("key: 'k'"));
+            watch.next();
+            admin.replace(1, 2);
+            assertThat(watch.nextText()).startsWith("UNAVAILABLE");
+            assertThat(whenAvailable(() -> joined.range("key: 'k'"))).endsWith("count: 1");
+            assertThat(joined.status().getIsLearner()).isFalse();
+        }
     }
 
     @Test

@@ -154,7 +154,7 @@ public final class RunningNode extends HostedNode {
         epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
             http = HttpPort.open(this, directory.own().settings());
-            epochs.fronts.follow(this, this::withLearners);
+            followFronts();
             promotion = SelfPromotion.start(
                     id(), directory.home(), directory.epochs().file(), epochs.known());
         }
@@ -172,7 +172,7 @@ public final class RunningNode extends HostedNode {
             }
             try {
                 followAddress();
-                epochs.fronts.follow(this, this::withLearners);
+                followFronts();
             } catch (StartRefused | RuntimeException e) {
                 LOG.error(
                         "Node {} cannot open a port of its new configuration: {}. It continues without it. Correct"
@@ -254,6 +254,18 @@ public final class RunningNode extends HostedNode {
         Configuration present = configuration();
         ClusterFile file = directory.epochs().file();
         return present.epoch() == 0 ? file : file.at(present);
+    }
+
+    /** A removed node closes its fronts. Their clients would wait there for ever, and now go to a member. */
+    private void followFronts() throws StartRefused {
+        if (epochs.newest().roster().member(id()).isEmpty()) {
+            epochs.fronts.stopAll();
+        } else {
+            epochs.fronts.follow(
+                    this,
+                    this::withLearners,
+                    node -> configuration().roster().voter(node).isPresent());
+        }
     }
 
     /** For the fronts of services, which also run at a learner and need the address on which this node listens. */

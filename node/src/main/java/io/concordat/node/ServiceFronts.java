@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +57,8 @@ final class ServiceFronts implements AutoCloseable {
     }
 
     /** Starts and stops fronts so that they match the services that {@code cluster} names now. */
-    synchronized void follow(Node node, Supplier<ClusterFile> cluster) throws StartRefused {
-        Function<String, ServiceFront.Context> around = group -> new Around(node, group, cluster, own, home);
+    synchronized void follow(Node node, Supplier<ClusterFile> cluster, IntPredicate voters) throws StartRefused {
+        Function<String, ServiceFront.Context> around = group -> new Around(node, group, cluster, voters, this);
         contexts = around;
         List<GroupEntry> groups = closed ? List.of() : cluster.get().groups();
         mounted = groups.stream()
@@ -108,7 +109,8 @@ final class ServiceFronts implements AutoCloseable {
         running.clear();
     }
 
-    private record Around(Node node, String group, Supplier<ClusterFile> file, Settings own, Path directory)
+    private record Around(
+            Node node, String group, Supplier<ClusterFile> file, IntPredicate voters, ServiceFronts fronts)
             implements ServiceFront.Context {
         @Override
         public Bytes cluster() {
@@ -130,9 +132,19 @@ final class ServiceFronts implements AutoCloseable {
         }
 
         @Override
+        public boolean votes(int member) {
+            return voters.test(member);
+        }
+
+        @Override
+        public Path directory() {
+            return fronts.home;
+        }
+
+        @Override
         public Settings settings() {
             SortedMap<String, String> all = new TreeMap<>(file.get().settings().values());
-            all.putAll(own.values());
+            all.putAll(fronts.own.values());
             return Settings.of(all);
         }
 

@@ -174,6 +174,7 @@ public final class EtcdSettings {
         context.members().forEach((node, base) -> {
             String host = base.getHostString().contains(":") ? "[" + base.getHostString() + "]" : base.getHostString();
             Member.Builder member = Member.newBuilder().setID(node).setName("node-" + node);
+            member.setIsLearner(!context.votes(node));
             member.addPeerURLs(scheme + host + ":" + base.getPort());
             for (String entry : advertised(context.settings())) {
                 Matcher url = ADVERTISED.matcher(entry);

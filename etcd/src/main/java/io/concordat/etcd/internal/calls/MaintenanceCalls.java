@@ -54,6 +54,8 @@ public final class MaintenanceCalls {
                     .setHeader(header)
                     .setVersion(VERSION)
                     .setLeader(status.leader())
+                    .setIsLearner(
+                            !backend.context().votes(backend.context().node().id()))
                     .setRaftTerm(header.getRaftTerm())
                     .setRaftIndex(Math.max(status.commitIndex(), view.index()))
                     .setRaftAppliedIndex(view.index())
@@ -130,7 +132,8 @@ public final class MaintenanceCalls {
         long target = request.getTargetID();
         if (context.protocol().equals("pbft")) {
             throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: PBFT's primary cannot be chosen");
-        } else if (backend.members().get().stream().noneMatch(member -> member.getID() == target)) {
+        } else if (backend.members().get().stream()
+                .noneMatch(member -> member.getID() == target && !member.getIsLearner())) {
             throw EtcdError.BAD_TRANSFEREE.exception();
         }
         return store.local().thenCompose(view -> {
