@@ -46,7 +46,7 @@ public final class BackupCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
-        Path directory = ClientOptions.located(cluster);
+        Path directory = ClientOptions.reached(cluster, timeout);
         ClusterFile first = ClusterFile.read(directory.resolve(ClusterFile.NAME));
         ClientFile identity = ClientFile.read(directory.resolve(ClientFile.ADMIN));
         try (ConcordatAdmin admin = ConcordatAdmin.open(first, EpochsFile.read(directory, first), identity, timeout)) {

@@ -48,6 +48,10 @@ class FormingProcessTest {
 
         String add = "counter add hits --timeout 60s -o json";
         assertThat(shell.run(exported + program + add).exits(0).out()).contains("\"value\":1");
+        assertThat(shell.run(exported + program + "backup saved --timeout 60s")
+                        .exits(0)
+                        .out())
+                .startsWith("wrote saved");
         assertThat(shell.run(exported + "CONCORDAT_SECRET_FILE=other" + program + add)
                         .exits(8)
                         .err())
