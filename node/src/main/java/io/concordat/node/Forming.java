@@ -152,7 +152,7 @@ final class Forming implements AutoCloseable {
         byte[] id = new byte[16];
         new SecureRandom().nextBytes(id);
         ClusterFile first = plan.first(draft, Bytes.wrap(id), founders);
-        directory.store(new Answer.Formed(first, first.history()), 1, plan.stored());
+        store(new Answer.Formed(first, first.history()), 1);
         LOG.info(
                 "{} has formed cluster {} of {}", plan.self().name(), first.id().toHex(), plan.founders());
     }
@@ -171,13 +171,21 @@ final class Forming implements AutoCloseable {
         if (self == null) {
             return false;
         }
-        directory.store(cluster, self.node(), plan.stored());
+        store(cluster, self.node());
         LOG.info(
                 "{} is node {} of cluster {}",
                 plan.self().name(),
                 self.node(),
                 cluster.first().id().toHex());
         return true;
+    }
+
+    private void store(Answer.Formed cluster, int node) throws IOException {
+        directory.store(cluster, node, plan.stored());
+        progress.reaches(
+                plan.self().name() + " is node " + node + " of cluster "
+                        + cluster.first().id().toHex(),
+                "it starts, and waits for a quorum");
     }
 
     private Optional<ClusterMember> own(Answer.Formed cluster) {

@@ -17,7 +17,7 @@ final class FormingProgress {
     private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private final String state;
+    private volatile String state;
     private volatile String reason = "it asks its peers";
     private volatile boolean stopped;
     private volatile CompletableFuture<Void> waiting = CompletableFuture.completedFuture(null);
@@ -43,6 +43,12 @@ final class FormingProgress {
         }
         logged = why;
         loggedAt += since;
+    }
+
+    /** The reasons of the state before no longer hold. */
+    void reaches(String state, String why) {
+        this.state = state;
+        reason = why;
     }
 
     void pause(Duration time) {

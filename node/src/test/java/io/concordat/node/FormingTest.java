@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +87,17 @@ class FormingTest {
         start("b", member("b"));
         start("c", Concordat.node(home.resolve("c")).host("ledger", Tally::new).set("client.timeout", "60s"));
         assertThat(submit("c")).isEqualTo("4");
+    }
+
+    @Test
+    void aNodeThatHasItsClusterNoLongerSaysThatItHasNone() throws Exception {
+        FormingPlan plan = FormingPlan.of(
+                Map.of("form.peers", peer("a"), "form.self", "a", "form.secret-file", secret.toString()));
+        try (Forming forming = Forming.open(home.resolve("a"), plan, new TreeMap<>())) {
+            assertThat(forming.run()).isTrue();
+            assertThat(forming.progress())
+                    .hasToString("a is node 1 of cluster " + id("a") + ": it starts, and waits for a quorum");
+        }
     }
 
     @Test
