@@ -487,7 +487,8 @@ public final class ClusterClient implements AutoCloseable {
                 if (dialled.equals(connections.get(node))) {
                     errors.dialTimedOut();
                 }
-                dialled.drop(ErrorCode.CONNECTION_LOST.name(), "node " + node + " does not accept connections");
+                dialled.drop(
+                        ErrorCode.CONNECTION_LOST.name(), "node " + node + " has not accepted the connection in time");
             }
         });
         return null;

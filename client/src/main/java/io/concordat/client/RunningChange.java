@@ -436,8 +436,8 @@ final class RunningChange {
             }
             lastObstacle = new ClientException(
                     ErrorCode.NOT_READY,
-                    "only the nodes " + settled + " run in epoch " + configuration.epoch()
-                            + Survey.listed(poll.failures));
+                    (settled.isEmpty() ? "no node runs" : "only the nodes " + settled + " run") + " in epoch "
+                            + configuration.epoch() + Survey.listed(poll.failures));
             client.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));
         });
     }
