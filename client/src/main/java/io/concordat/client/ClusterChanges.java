@@ -398,6 +398,12 @@ public final class ClusterChanges {
         });
     }
 
+    /** Names each version that {@link #upgrade} cannot activate, with the voters that answer and lack it. */
+    public CompletableFuture<List<String>> heldBack(Duration timeout) {
+        return within(timeout, () -> answered(GRACE_NANOS, client.deadline(timeout))
+                .thenApply(survey -> new CommonVersions(survey).heldBack(survey.configuration())));
+    }
+
     private CompletableFuture<Configuration> run(Duration timeout, RunningChange.Edit edit) {
         long deadline = client.deadline(timeout);
         return onLoop(ErrorCode.TIMEOUT, result -> new RunningChange(client, edit, deadline, progress, result).start());

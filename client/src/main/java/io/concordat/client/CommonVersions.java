@@ -7,8 +7,11 @@ import io.concordat.change.internal.NodeReport;
 import io.concordat.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,41 @@ final class CommonVersions {
             next = next.withGroup(group.with(group.services(), versions));
         }
         return next;
+    }
+
+    /** A sentence for each version that is newer than the active one, and that only some voters have. */
+    List<String> heldBack(Configuration present) {
+        SortedSet<String> sentences = new TreeSet<>();
+        for (GroupDefinition group : present.groups()) {
+            for (int i = 0; i < group.versions().size(); i++) {
+                boolean machine = group.services().isEmpty();
+                String name = machine ? group.name() : group.services().get(i);
+                sentences.addAll(heldBack(
+                        name,
+                        each -> (machine ? each.machines() : each.services()).getOrDefault(name, List.of()),
+                        group.versions().get(i)));
+            }
+        }
+        return List.copyOf(sentences);
+    }
+
+    private List<String> heldBack(String name, Function<Abilities, List<String>> versions, String present) {
+        List<String> newer = voters.values().stream()
+                .map(versions)
+                .flatMap(own -> own.stream().skip(own.indexOf(present) + 1L))
+                .toList();
+        List<String> sentences = new ArrayList<>();
+        for (String version : newer) {
+            List<Integer> without = voters.entrySet().stream()
+                    .filter(voter -> !versions.apply(voter.getValue()).contains(version))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (!without.isEmpty()) {
+                sentences.add("version " + version + " of '" + name + "' is not active: the nodes " + without
+                        + " do not have it");
+            }
+        }
+        return sentences;
     }
 
     /** {@code present} is null for a service that does not run yet. */

@@ -218,6 +218,22 @@ class ClusterChangesTest {
     }
 
     @Test
+    void theVotersThatHoldAVersionBackAreNamed() {
+        for (int node = 1; node <= 4; node++) {
+            nodes.node(node).versions = node == 2 ? List.of("1", "2") : List.of("1", "2", "3");
+        }
+        done(changes.upgrade(TIMEOUT), SOON);
+        assertThat(done(changes.heldBack(TIMEOUT), SOON))
+                .singleElement()
+                .asString()
+                .startsWith("version 3 of ")
+                .endsWith("is not active: the nodes [2] do not have it");
+
+        nodes.node(2).versions = List.of("1", "2", "3");
+        assertThat(done(changes.heldBack(TIMEOUT), SOON)).isEmpty();
+    }
+
+    @Test
     void aGroupNeedsItsCodeOnAllVoters() {
         assertFails(changes.addGroup("ledger", List.of(), TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "[1, 2, 3, 4]");
 

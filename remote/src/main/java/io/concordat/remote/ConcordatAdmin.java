@@ -311,6 +311,11 @@ public final class ConcordatAdmin implements AutoCloseable {
         return await(changes.upgrade(timeout));
     }
 
+    /** As {@link ClusterChanges#heldBack}. */
+    public List<String> heldBack() {
+        return await(changes.heldBack(timeout));
+    }
+
     /** As {@link ClusterChanges#renew}. */
     public Configuration renew() {
         return await(changes.renew(timeout));

@@ -2,6 +2,9 @@ package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.cli.Output;
+import io.concordat.cli.internal.PlainText;
+import io.concordat.client.ClientException;
 import io.concordat.node.Json;
 import io.concordat.remote.ConcordatAdmin;
 import java.util.LinkedHashMap;
@@ -31,7 +34,7 @@ public final class UpgradeCommand implements Runnable {
 
     @Override
     public void run() {
-        Configuration now = options.apply(ConcordatAdmin::upgrade);
+        Configuration now = options.apply(UpgradeCommand::upgrade);
         Map<String, Object> versions = new LinkedHashMap<>();
         for (GroupDefinition group : now.groups()) {
             for (int i = 0; i < group.versions().size(); i++) {
@@ -43,5 +46,17 @@ public final class UpgradeCommand implements Runnable {
         options.output.result(
                 Json.object("epoch", now.epoch(), "revision", now.revision(), "versions", versions),
                 "epoch " + now.epoch() + " runs engine revision " + now.revision() + " and " + versions);
+    }
+
+    private static Configuration upgrade(ConcordatAdmin admin) {
+        Configuration now = admin.upgrade();
+        try {
+            admin.heldBack().forEach(reason -> Output.say("note: " + PlainText.line(reason)));
+        } catch (ClientException e) {
+            // The upgrade is in force, so the command must not fail.
+            Output.say("note: it is unknown whether some voters have newer versions: "
+                    + PlainText.line(String.valueOf(e.getMessage())));
+        }
+        return now;
     }
 }
