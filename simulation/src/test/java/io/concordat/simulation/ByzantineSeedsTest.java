@@ -70,7 +70,7 @@ class ByzantineSeedsTest {
         SimulationReport report = with(2, ByzantineHosts.parse("equivocating-proposal+double-vote"))
                 .faults("none")
                 .time(Duration.ofSeconds(5))
-                .seeds(1, Seeds.last(4, 12))
+                .seeds(1, 12)
                 .run();
         assertThat(report.failures())
                 .flatExtracting(SimulationResult::violations)

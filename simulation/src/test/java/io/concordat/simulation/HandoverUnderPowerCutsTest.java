@@ -24,19 +24,11 @@ class HandoverUnderPowerCutsTest {
     void aPowerCutAtAnyPointOfASwitchToPbftIsNoStateLoss() {
         Set<String> met = new TreeSet<>();
         for (long effects = 0; effects < 200; effects += 1 + effects / Seeds.last(4, 200)) {
-            ScriptedChanges script = traced(plan("raft", 4, Map.of("snapshot.every-commands", "2")));
-            long after = effects;
-            script.atFirst(HandoverStep.SIGNING, node -> node.incarnation().crashAfter(after, () -> {
-                node.cutPower();
-                node.restartLater(ScriptedChanges.MILLI, ScriptedChanges.MILLI);
-            }));
-
-            script.change(next -> next.withProtocol("pbft"));
-
-            script.run.clients.forEach(client -> client.rest(true));
-            script.until("all run in epoch 1", () -> script.cluster.nodes.stream()
-                    .allMatch(node -> node.runsIn(1) && !node.incarnation().crashArmed()));
-            met.addAll(script.cluster.tally.handovers().keySet());
+            met.addAll(switchWithAPowerCut(HandoverStep.SIGNING, effects));
+        }
+        // The switch itself has so few effects that the sample above may pass over it.
+        for (long effects = 0; effects < 4; effects++) {
+            met.addAll(switchWithAPowerCut(HandoverStep.SWITCHING, effects));
         }
         assertThat(starts).isNotEmpty().noneMatch(start -> start.contains("StateLoss"));
         assertThat(met)
@@ -82,6 +74,22 @@ class HandoverUnderPowerCutsTest {
 
         assertThat(script.cluster.nodes).filteredOn(SimulatedNode::up).hasSize(3);
         script.heals();
+    }
+
+    /** Returns what the faults have met. */
+    private Set<String> switchWithAPowerCut(HandoverStep from, long effects) {
+        ScriptedChanges script = traced(plan("raft", 4, Map.of("snapshot.every-commands", "2")));
+        script.atFirst(from, node -> node.incarnation().crashAfter(effects, () -> {
+            node.cutPower();
+            node.restartLater(ScriptedChanges.MILLI, ScriptedChanges.MILLI);
+        }));
+
+        script.change(next -> next.withProtocol("pbft"));
+
+        script.run.clients.forEach(client -> client.rest(true));
+        script.until("all run in epoch 1", () -> script.cluster.nodes.stream()
+                .allMatch(node -> node.runsIn(1) && !node.incarnation().crashArmed()));
+        return script.cluster.tally.handovers().keySet();
     }
 
     private ScriptedChanges traced(SimulationPlan plan) {
