@@ -25,11 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Numbers the commands of one client, sends them in bundles, and repeats them until each has its result.
  *
- * <p>Thread-safe; nothing here blocks. At most two bundles are in flight. Commands submitted in the meantime form the
- * next bundle, so batches grow with the load. After a failure, all commands without a result are sent again in order.
+ * <p>Thread-safe; nothing here blocks. Few bundles are in flight. Commands submitted in the meantime form the next
+ * bundle, so batches grow with the load. After a failure, all commands without a result are sent again in order.
  */
 public final class ClientSession {
-    private static final int MAX_IN_FLIGHT = 2;
     private static final long ACKNOWLEDGE_NANOS = 20_000_000;
     /** An acknowledgement deletes the receipt, which the owner of a session may still want to fetch. */
     private static final long RECEIPT_NANOS = 5_000_000_000L;
@@ -52,7 +51,8 @@ public final class ClientSession {
     private final AtomicLong held = new AtomicLong();
     private final CommandWindow window;
     final SessionControl control;
-    private final List<InFlight> inFlight = new ArrayList<>(MAX_IN_FLIGHT);
+    private final List<InFlight> inFlight = new ArrayList<>();
+    private final BundlePipeline pipeline = new BundlePipeline();
     /** Timed out, but an answer may still arrive. */
     private final List<InFlight> overdue = new ArrayList<>();
 
@@ -270,7 +270,7 @@ public final class ClientSession {
     }
 
     private void sendWhatIsDue() {
-        boolean commands = control.isOpen && !goBack && inFlight.size() < MAX_IN_FLIGHT && window.hasUnsent();
+        boolean commands = control.isOpen && !goBack && pipeline.hasRoom(inFlight.size(), client.now()) && window.hasUnsent();
         Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
         if (!commands && due == null) {
             return;
@@ -284,7 +284,7 @@ public final class ClientSession {
             leader.send(optional ? Messages.optionalClose(client.setup.group(), due) : frame(due, giveUpAt()));
             control.sent(leader, due.kind());
         }
-        while (commands && inFlight.size() < MAX_IN_FLIGHT && flow.admits(this)) {
+        while (commands && pipeline.hasRoom(inFlight.size(), client.now()) && flow.admits(this)) {
             CommandWindow.Sending next = window.nextSending();
             if (next == null) {
                 break;
@@ -300,6 +300,7 @@ public final class ClientSession {
             inFlight.add(new InFlight(leader, next.first(), next.commands().size(), bytes, giveUpAt(), false));
             bytesInFlight += bytes;
             flow.sent(bytes);
+            pipeline.sent(client.now());
             control.acknowledged();
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt())), id(), next.first());
         }
@@ -353,8 +354,15 @@ public final class ClientSession {
 
     private void answered(Connection from, Answer.Results results) throws MalformedException {
         if (results.failure().none()) {
-            boolean newest =
-                    inFlight.stream().anyMatch(sent -> sent.connection() == from && sent.covers(results.first()));
+            boolean newest = false;
+            for (InFlight sent : inFlight) {
+                if (sent.connection() == from && sent.covers(results.first())) {
+                    newest = true;
+                    if (!sent.begun()) {
+                        pipeline.answeredAfter(giveUpAt() - sent.giveUpAt());
+                    }
+                }
+            }
             List<PendingCommand> decided = window.resolve(results.first(), results.outcomes());
             inFlight.removeIf(sent -> window.resolved(sent.first(), sent.count()));
             overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
@@ -578,6 +586,10 @@ public final class ClientSession {
         }
         if (!backoff.isOver() && (window.hasUnsent() || goBack || control.waiting())) {
             next = Math.min(next, backoff.until());
+        }
+        long paced = pipeline.pacedAt(inFlight.size());
+        if (window.hasUnsent() && paced > client.now()) {
+            next = Math.min(next, paced);
         }
         if (next != Long.MAX_VALUE) {
             wakeUp.by(next);
