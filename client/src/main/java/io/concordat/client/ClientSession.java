@@ -270,7 +270,8 @@ public final class ClientSession {
     }
 
     private void sendWhatIsDue() {
-        boolean commands = control.isOpen && !goBack && pipeline.hasRoom(inFlight.size(), client.now()) && window.hasUnsent();
+        boolean commands =
+                control.isOpen && !goBack && pipeline.hasRoom(inFlight.size(), client.now()) && window.hasUnsent();
         Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
         if (!commands && due == null) {
             return;

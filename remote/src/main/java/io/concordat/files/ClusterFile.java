@@ -13,7 +13,6 @@ import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +28,6 @@ import java.util.stream.Stream;
  *
  * @param id 16 random bytes, made by init
  * @param settings agreed keys that differ from their defaults
- * @param names of members and clients, by their keys; only a cluster that has formed from a list of peers has any
  */
 @SuppressWarnings("deprecation")
 public record ClusterFile(
@@ -39,8 +37,7 @@ public record ClusterFile(
         List<Bytes> clients,
         List<Bytes> admins,
         List<GroupEntry> groups,
-        Settings settings,
-        SortedMap<Bytes, String> names)
+        Settings settings)
         implements io.concordat.node.config.ClusterFile {
     public static final String NAME = "cluster.toml";
     private static final int LONGEST_SHOWN = 24;
@@ -57,13 +54,12 @@ public record ClusterFile(
 
     public ClusterFile {
         nodes = nodes.stream().sorted(Comparator.comparingInt(NodeEntry::node)).toList();
-        clients = clients.stream().sorted().toList();
+        clients = new NamedKeys(clients, NamedKeys.namesOf(clients));
         admins = admins.stream().sorted().toList();
         groups = groups.stream().sorted(Comparator.comparingInt(GroupEntry::id)).toList();
-        names = Collections.unmodifiableSortedMap(new TreeMap<>(names));
     }
 
-    /** Without names. */
+    /** With {@link #names}. */
     public ClusterFile(
             Bytes id,
             String protocol,
@@ -71,8 +67,14 @@ public record ClusterFile(
             List<Bytes> clients,
             List<Bytes> admins,
             List<GroupEntry> groups,
-            Settings settings) {
-        this(id, protocol, nodes, clients, admins, groups, settings, new TreeMap<>());
+            Settings settings,
+            SortedMap<Bytes, String> names) {
+        this(id, protocol, nodes, new NamedKeys(clients, names), admins, groups, settings);
+    }
+
+    /** Of members and clients, by their keys. Only a cluster that has formed from a list of peers has any. */
+    public SortedMap<Bytes, String> names() {
+        return NamedKeys.namesOf(clients);
     }
 
     /** Throws {@link ConfigRefused}. */
@@ -182,7 +184,7 @@ public record ClusterFile(
             out.append("\nclient-port = ").append(node.clientPort());
             out.append("\npublic-key = \"").append(node.publicKey().toHex()).append("\"\n");
         }
-        names.forEach((key, name) -> {
+        names().forEach((key, name) -> {
             out.append("\n[[name]]\nname = ").append(TomlFile.quoted(name));
             out.append("\npublic-key = \"").append(key.toHex()).append("\"\n");
         });
@@ -256,7 +258,7 @@ public record ClusterFile(
                                 n.host(),
                                 n.peerPort(),
                                 n.clientPort(),
-                                names.getOrDefault(n.publicKey(), "")))
+                                names().getOrDefault(n.publicKey(), "")))
                         .toList());
     }
 
@@ -269,7 +271,7 @@ public record ClusterFile(
     public List<EnrolledClient> enrolled() {
         return Stream.concat(clients.stream(), admins.stream())
                 .distinct()
-                .map(key -> new EnrolledClient(names.getOrDefault(key, ""), key, admins.contains(key)))
+                .map(key -> new EnrolledClient(names().getOrDefault(key, ""), key, admins.contains(key)))
                 .toList();
     }
 
