@@ -24,6 +24,7 @@ class SimTest {
                         "events",
                         "invariantChecks",
                         "traceHash",
+                        "handovers",
                         "faultsFired",
                         "faultsFiredByRole");
         assertThat(found)

@@ -39,6 +39,30 @@ class HandoverUnderPowerCutsTest {
                         "powercut-while-settling");
     }
 
+    /** The disk had no room for the base of the new epoch, and a start must write it. */
+    @Test
+    void aNodeAtItsDiskReserveStartsAfterAHandover() {
+        ScriptedChanges script = traced(plan("raft"));
+        List<SimulatedNode> low = new ArrayList<>();
+        script.atFirst(HandoverStep.SIGNING, node -> {
+            node.disk.faults().low = true;
+            low.add(node);
+        });
+        script.renew();
+        SimulatedNode node = low.get(0);
+        script.until("it runs in epoch 1", () -> node.runsIn(1));
+        long later = script.cluster.time.now() + 500 * ScriptedChanges.MILLI;
+        script.until("its writes are synced", () -> script.cluster.time.now() > later);
+
+        node.cutPower();
+        node.restartLater(ScriptedChanges.MILLI, ScriptedChanges.MILLI);
+
+        script.until("it runs again", () -> node.up() && node.runsIn(1));
+        assertThat(node.disk.faults().low).isTrue();
+        node.disk.faults().low = false;
+        script.heals();
+    }
+
     /** PBFT executes a batch before its decision is synced. */
     @ParameterizedTest
     @ValueSource(strings = {"SIGNING", "COLLECTING", "SWITCHING", "SETTLING"})

@@ -27,6 +27,7 @@ final class FileFolder implements SnapshotFolder {
     private final Path directory;
     private final boolean sync;
     private final FreeSpace space;
+    private volatile boolean spendsReserve;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private boolean closed; // under lock
     private volatile @Nullable String failure;
@@ -126,10 +127,15 @@ final class FileFolder implements SnapshotFolder {
     @Override
     public void write(String name, Bytes content) throws IOException {
         mustBeSound();
-        if (!space.hasRoomFor(content.length())) {
+        if (!(spendsReserve ? space.keepsHalfTheReserve(content.length()) : space.hasRoomFor(content.length()))) {
             throw new IOException("free space is below disk.reserve");
         }
         change(() -> fill(name, content));
+    }
+
+    @Override
+    public void spendReserve(boolean allowed) {
+        spendsReserve = allowed;
     }
 
     private void fill(String name, Bytes content) throws IOException {
@@ -209,6 +215,10 @@ final class FileFolder implements SnapshotFolder {
          */
         boolean hasRoomFor(long bytes) throws IOException {
             return Files.getFileStore(directory).getUsableSpace() - bytes >= reserve + reserve / 4;
+        }
+
+        boolean keepsHalfTheReserve(long bytes) throws IOException {
+            return Files.getFileStore(directory).getUsableSpace() - bytes >= reserve / 2;
         }
 
         /**

@@ -39,7 +39,7 @@ final class Modules {
             Map.entry("storage", Set.of("consensus-core", "engine")),
             Map.entry("net", Set.of("consensus-core")),
             Map.entry("services", Set.of("consensus-core", "client")),
-            Map.entry("simulation", Set.of("consensus-core", "client", "engine", "pbft", "services")),
+            Map.entry("simulation", Set.of("consensus-core", "client", "engine", "raft", "pbft", "services")),
             // Without the engine, and so without RocksDB.
             Map.entry("remote", Set.of("consensus-core", "client", "raft", "pbft", "net", "services")),
             Map.entry(

@@ -25,6 +25,9 @@ public interface SnapshotFolder {
      */
     void write(String name, Bytes content) throws IOException;
 
+    /** While true, writes may take half of the reserve: for a snapshot without which the node cannot start. */
+    default void spendReserve(boolean allowed) {}
+
     /** After a failed sync, of a file or of the names, a real disk takes no more changes until it is opened again. */
     void sync(String name) throws IOException;
 

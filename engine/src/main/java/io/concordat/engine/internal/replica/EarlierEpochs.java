@@ -89,7 +89,12 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
                             setup.settings(),
                             machines(setup, false)));
         }
-        return SnapshotWriter.writeNow(store, ended.frozen(), ended.metadata());
+        store.spendReserve(true);
+        try {
+            return SnapshotWriter.writeNow(store, ended.frozen(), ended.metadata());
+        } finally {
+            store.spendReserve(false);
+        }
     }
 
     private GroupMachine first(OpenedLog log, long epoch, @Nullable LoadedSnapshot restored)

@@ -63,6 +63,11 @@ public final class SnapshotStore {
         return ManifestFile.decode(file, folder.read(file, ManifestFile.MAX_BYTES));
     }
 
+    /** See {@link SnapshotFolder#spendReserve}. */
+    public void spendReserve(boolean allowed) {
+        folder.spendReserve(allowed);
+    }
+
     /** Manifests that could not be read at opening. */
     public synchronized List<DamagedSnapshotException> damaged() {
         return List.copyOf(damaged);

@@ -115,6 +115,7 @@ public final class OpenDisk implements Disk {
 
     /** A crash may happen between any two changes. */
     private final class Folder implements SnapshotFolder {
+        private boolean spendsReserve;
         private final InMemoryFolder content;
 
         Folder(InMemoryFolder content) {
@@ -144,10 +145,15 @@ public final class OpenDisk implements Disk {
         @Override
         public void write(String name, Bytes bytes) throws IOException {
             change();
-            if (shortOfSpace()) {
+            if (shortOfSpace() && !spendsReserve) {
                 throw new IOException("only the reserve of the disk is left");
             }
             content.write(name, bytes);
+        }
+
+        @Override
+        public void spendReserve(boolean allowed) {
+            spendsReserve = allowed;
         }
 
         @Override
