@@ -207,7 +207,6 @@ class DocumentationTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
                 "-Xmx512m",
-                "-XX:TieredStopAtLevel=1",
                 "-Dlogback.configurationFile=" + quiet));
         command.addAll(arguments);
         Path output = home.resolve("output");
@@ -216,7 +215,8 @@ class DocumentationTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        boolean ended = process.waitFor(3, TimeUnit.MINUTES);
+        // Only against a hang: the programs simulate many seeds, while another module's tests use the cores.
+        boolean ended = process.waitFor(10, TimeUnit.MINUTES);
         process.destroyForcibly();
         String said = Files.readString(output);
         assertThat(ended && process.exitValue() == 0).as(said).isTrue();
