@@ -170,7 +170,8 @@ record FormingPlan(
             names.put(keys.programKey(), programOf(founder.name()));
         }
         List<Bytes> programs = answers.stream().map(Answer.Empty::programKey).toList();
-        return new ClusterFile(id, PROTOCOL, nodes, programs, List.of(admin), draft.groups(), draft.settings(), names);
+        return new ClusterFile(id, PROTOCOL, nodes, programs, List.of(admin), draft.groups(), draft.settings())
+                .withNames(names);
     }
 
     /** {@code peer} as a learner. */

@@ -59,17 +59,8 @@ public record ClusterFile(
         groups = groups.stream().sorted(Comparator.comparingInt(GroupEntry::id)).toList();
     }
 
-    /** With {@link #names}. */
-    public ClusterFile(
-            Bytes id,
-            String protocol,
-            List<NodeEntry> nodes,
-            List<Bytes> clients,
-            List<Bytes> admins,
-            List<GroupEntry> groups,
-            Settings settings,
-            SortedMap<Bytes, String> names) {
-        this(id, protocol, nodes, new NamedKeys(clients, names), admins, groups, settings);
+    public ClusterFile withNames(SortedMap<Bytes, String> names) {
+        return new ClusterFile(id, protocol, nodes, new NamedKeys(clients, names), admins, groups, settings);
     }
 
     /** Of members and clients, by their keys. Only a cluster that has formed from a list of peers has any. */
@@ -121,15 +112,15 @@ public record ClusterFile(
                 origin,
                 "[[group]] with name",
                 groups.stream().map(GroupEntry::name).toList());
-        return new ClusterFile(
+        ClusterFile file = new ClusterFile(
                 toml.hex("id", 16),
                 protocolName(toml.text("protocol")),
                 nodes,
                 toml.hexList("clients", 32),
                 toml.hexList("admins", 32),
                 groups,
-                Settings.of(settings),
-                names(toml, nodes, origin));
+                Settings.of(settings));
+        return file.withNames(names(toml, nodes, origin));
     }
 
     private static SortedMap<Bytes, String> names(TomlFile toml, List<NodeEntry> nodes, String origin) {
