@@ -24,8 +24,8 @@ public interface Expiry {
     default void publishChange(Bytes command, Bytes reply) {}
 
     /**
-     * The revision of the engine's rules for this log entry. It is 1 for entries that were written in data format 1,
-     * and equal at all replicas.
+     * The revision of the engine's rules for this log entry. It is equal at all replicas: 1 for entries that were
+     * written in data format 1, and otherwise that of the entry's {@link io.concordat.change.Configuration}.
      */
     default int revision() {
         return 2;

@@ -2,6 +2,7 @@ package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
@@ -80,15 +81,16 @@ public record ClusterInit(
         agreed.keySet().removeAll(List.of("services", "protocol", "groups"));
         InitialLimits.addToCluster(agreed, groups.size(), Settings.of(settingsOf(ConfigKey.Scope.NODE)));
         ClusterFile cluster = new ClusterFile(
-                Bytes.wrap(id),
-                protocol,
-                entries,
-                Stream.concat(Stream.of(client), programs.stream())
-                        .map(file -> file.key().publicKey())
-                        .toList(),
-                List.of(admin.key().publicKey()),
-                groups,
-                Settings.of(agreed));
+                        Bytes.wrap(id),
+                        protocol,
+                        entries,
+                        Stream.concat(Stream.of(client), programs.stream())
+                                .map(file -> file.key().publicKey())
+                                .toList(),
+                        List.of(admin.key().publicKey()),
+                        groups,
+                        Settings.of(agreed))
+                .withRevision(Revisions.NEWEST);
         MachineCatalog.checkServices(services, cluster.settings());
         ConfigKeys.limits(cluster.settings());
         writeAll(cluster, keys, programs, client, admin);

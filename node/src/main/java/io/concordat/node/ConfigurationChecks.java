@@ -3,8 +3,8 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
@@ -17,11 +17,11 @@ final class ConfigurationChecks {
     private ConfigurationChecks() {}
 
     static void ofStart(Configuration configuration) {
-        if (configuration.revision() != Integer.parseInt(ExecutionRules.REVISION)) {
+        if (configuration.revision() < Revisions.OLDEST || configuration.revision() > Revisions.NEWEST) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_VERSION,
-                    "engine revision " + configuration.revision() + " is needed, and this build has "
-                            + ExecutionRules.REVISION,
+                    "engine revision " + configuration.revision() + " is needed, and this build has " + Revisions.OLDEST
+                            + " to " + Revisions.NEWEST,
                     "a release of Concordat that has it");
         }
         ConfigKeys.check(configuration.settings().values(), ConfigKey.Scope.CLUSTER, "the agreed settings");

@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
@@ -171,7 +172,8 @@ record FormingPlan(
         }
         List<Bytes> programs = answers.stream().map(Answer.Empty::programKey).toList();
         return new ClusterFile(id, PROTOCOL, nodes, programs, List.of(admin), draft.groups(), draft.settings())
-                .withNames(names);
+                .withNames(names)
+                .withRevision(Revisions.NEWEST);
     }
 
     /** {@code peer} as a learner. */

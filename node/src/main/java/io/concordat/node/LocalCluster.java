@@ -2,6 +2,7 @@ package io.concordat.node;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * administrator, and its groups. Members are numbered from 1, groups from 0.
  *
  * @param genesisEpoch 0, or 1 for a group of one that an earlier release has made
+ * @param revision of the engine, in the first epoch
  */
 record LocalCluster(
         Bytes id,
@@ -32,7 +34,8 @@ record LocalCluster(
         Bytes clientSeed,
         Bytes adminSeed,
         List<GroupEntry> groups,
-        long genesisEpoch) {
+        long genesisEpoch,
+        int revision) {
     static LocalCluster create(int members, List<GroupEntry> groups) {
         return new LocalCluster(
                 Ed25519Signer.newSeed().slice(0, GroupContext.CLUSTER_ID_LENGTH).compact(),
@@ -40,7 +43,8 @@ record LocalCluster(
                 Ed25519Signer.newSeed(),
                 Ed25519Signer.newSeed(),
                 groups,
-                0);
+                0,
+                Revisions.NEWEST);
     }
 
     /** Groups with the machines of a program. */
@@ -71,16 +75,17 @@ record LocalCluster(
             }
         });
         return new ClusterFile(
-                id,
-                protocol,
-                members().stream()
-                        .map(member ->
-                                new NodeEntry(member, "", 0, 0, key(member).publicKey()))
-                        .toList(),
-                List.of(Ed25519Key.ofSeed(clientSeed).publicKey()),
-                List.of(Ed25519Key.ofSeed(adminSeed).publicKey()),
-                groups,
-                Settings.of(agreed));
+                        id,
+                        protocol,
+                        members().stream()
+                                .map(member -> new NodeEntry(
+                                        member, "", 0, 0, key(member).publicKey()))
+                                .toList(),
+                        List.of(Ed25519Key.ofSeed(clientSeed).publicKey()),
+                        List.of(Ed25519Key.ofSeed(adminSeed).publicKey()),
+                        groups,
+                        Settings.of(agreed))
+                .withRevision(revision);
     }
 
     /** Prepares a disk that never held anything. */

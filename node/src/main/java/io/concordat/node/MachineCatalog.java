@@ -4,9 +4,9 @@ import io.concordat.api.StateMachine;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.MachineVersions;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.Thrown;
@@ -193,7 +193,7 @@ final class MachineCatalog {
         if (known == null) {
             SortedMap<String, List<String>> ofMachines = new TreeMap<>();
             machines.forEach((group, versions) -> ofMachines.put(group, List.copyOf(versions.keySet())));
-            known = new Abilities(Integer.parseInt(ExecutionRules.REVISION), serviceVersions(), ofMachines);
+            known = new Abilities(Revisions.NEWEST, serviceVersions(), ofMachines);
             abilities = known;
         }
         return known;

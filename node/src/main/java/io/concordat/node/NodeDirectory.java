@@ -9,7 +9,6 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Membership;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
@@ -133,7 +132,7 @@ record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         PinnedTrust trust = new PinnedTrust(members, new TreeSet<>(cluster.clients()), new TreeSet<>(cluster.admins()));
         Security security = cluster.tls() ? Security.tls(key, trust) : Security.insecure(key.publicKey());
         SortedMap<String, String> agreed = cluster.agreed();
-        agreed.put(NettyTransport.ENGINE, ExecutionRules.REVISION + (migrated ? OriginFile.REVISION_SUFFIX : ""));
+        agreed.put(NettyTransport.ENGINE, cluster.revision() + (migrated ? OriginFile.REVISION_SUFFIX : ""));
         agreed.put(NettyTransport.MACHINES, epochs.known().epoch() == 0 ? versions(first, machines) : "none");
         return new NettyTransport(
                 new NettyTransport.Config(

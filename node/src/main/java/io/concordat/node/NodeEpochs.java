@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -16,7 +17,6 @@ import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.epoch.EpochHost;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.log.ExecutedVersion;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
@@ -78,11 +78,7 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
             groups.add(machines.inFirstEpoch(group, file.settings(), executed, mayHaveEnded));
         }
         return Configuration.first(
-                file.roster(),
-                file.enrolled(),
-                groups,
-                ConfigKeys.explicit(file.settings()),
-                Integer.parseInt(ExecutionRules.REVISION));
+                file.roster(), file.enrolled(), groups, ConfigKeys.explicit(file.settings()), file.revision());
     }
 
     /** {@code node} in the newest epoch in which it is a member; null if there is none. */
@@ -148,7 +144,7 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
                     known.cluster(),
                     configuration.membership(),
                     configuration.settings().flag("signatures", true),
-                    configuration.settings(),
+                    Revisions.settings(configuration),
                     ConfigKeys.limits(configuration.settings()),
                     Protocols.named(configuration.roster().protocol()),
                     groups,

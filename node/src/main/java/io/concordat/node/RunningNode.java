@@ -276,13 +276,14 @@ public final class RunningNode extends HostedNode {
                 .filter(member -> member.node() != id())
                 .forEach(member -> nodes.add(ClusterFile.entry(member)));
         return new ClusterFile(
-                present.id(),
-                present.protocol(),
-                nodes,
-                present.clients(),
-                present.admins(),
-                present.groups(),
-                present.settings());
+                        present.id(),
+                        present.protocol(),
+                        nodes,
+                        present.clients(),
+                        present.admins(),
+                        present.groups(),
+                        present.settings())
+                .withRevision(present.revision());
     }
 
     /** This node, with the address on which it listens. */

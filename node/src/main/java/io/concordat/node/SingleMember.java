@@ -5,6 +5,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientException;
 import io.concordat.config.Settings;
 import io.concordat.engine.disk.Disk;
@@ -87,6 +88,10 @@ final class SingleMember {
                 present.withSettings(ConfigKeys.explicit(local.first().settings()));
         for (GroupDefinition group : present.groups()) {
             next = next.withGroup(group.with(List.of(), List.of(machines.newest(group.name()))));
+        }
+        if (local.changes()) {
+            // Alone it is no reason to convert a directory that an earlier release can still open.
+            next = next.withRevision(Revisions.NEWEST);
         }
         ClusterMember self = present.roster().members().get(0);
         return address == null ? next : next.withMember(self.at(address.host(), address.port(), address.port() + 1));

@@ -28,7 +28,10 @@ import java.util.Objects;
 final class SingleMemberFile {
     static final int MEMBER = 1;
     private static final String NAME = "member.key";
-    private static final String FORMAT = "concordat-member 2";
+    private static final String FORMAT = "concordat-member 3";
+
+    /** The same, for a group that began with engine revision 2. */
+    private static final String OF_REVISION_2 = "concordat-member 2";
 
     /** Without an administrator's key; see {@link ReleasedSingleMember}. */
     private static final String RELEASED = "concordat-member 1";
@@ -99,7 +102,7 @@ final class SingleMemberFile {
             boolean released = !lines.isEmpty() && lines.get(0).equals(RELEASED);
             int firstGroup = released ? 5 : 6;
             if (lines.size() <= firstGroup
-                    || !(released || lines.get(0).equals(FORMAT))
+                    || !(released || List.of(FORMAT, OF_REVISION_2).contains(lines.get(0)))
                     || !(lines.get(1).equals("new") || lines.get(1).equals("made"))) {
                 throw new IllegalArgumentException("its head is not " + FORMAT);
             }
@@ -109,7 +112,8 @@ final class SingleMemberFile {
                     hex(lines.get(4), 32),
                     released ? Ed25519Signer.newSeed() : hex(lines.get(5), 32),
                     LocalCluster.numbered(lines.subList(firstGroup, lines.size())),
-                    released ? 1 : 0);
+                    released ? 1 : 0,
+                    lines.get(0).equals(FORMAT) ? 3 : 2);
         } catch (IllegalArgumentException e) {
             throw new StartRefused(ErrorCode.STORAGE_FAILED, file + " is damaged: " + e.getMessage(), e);
         }
@@ -124,7 +128,7 @@ final class SingleMemberFile {
 
     private static void write(Path file, LocalCluster cluster, boolean made) throws IOException {
         List<String> lines = new ArrayList<>(List.of(
-                FORMAT,
+                cluster.revision() == 2 ? OF_REVISION_2 : FORMAT,
                 made ? "made" : "new",
                 cluster.id().toHex(),
                 cluster.memberSeeds().get(0).toHex(),

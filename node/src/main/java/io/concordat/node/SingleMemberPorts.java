@@ -80,6 +80,7 @@ final class SingleMemberPorts {
                                 first.admins(),
                                 first.groups(),
                                 first.settings())
+                        .withRevision(first.revision())
                         .write());
         // The limits stay, because the logs were executed under them.
         long heap = HeapBudget.needed(first.settings(), first.groups().size());

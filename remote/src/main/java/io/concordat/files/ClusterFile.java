@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
@@ -54,13 +55,24 @@ public record ClusterFile(
 
     public ClusterFile {
         nodes = nodes.stream().sorted(Comparator.comparingInt(NodeEntry::node)).toList();
-        clients = new NamedKeys(clients, NamedKeys.namesOf(clients));
+        clients = new NamedKeys(clients, NamedKeys.namesOf(clients), NamedKeys.revisionOf(clients));
         admins = admins.stream().sorted().toList();
         groups = groups.stream().sorted(Comparator.comparingInt(GroupEntry::id)).toList();
     }
 
     public ClusterFile withNames(SortedMap<Bytes, String> names) {
-        return new ClusterFile(id, protocol, nodes, new NamedKeys(clients, names), admins, groups, settings);
+        return new ClusterFile(
+                id, protocol, nodes, new NamedKeys(clients, names, revision()), admins, groups, settings);
+    }
+
+    public ClusterFile withRevision(int revision) {
+        return new ClusterFile(
+                id, protocol, nodes, new NamedKeys(clients, names(), revision), admins, groups, settings);
+    }
+
+    /** The engine revision with which the cluster begins; 2 if the file names none. */
+    public int revision() {
+        return NamedKeys.revisionOf(clients);
     }
 
     /** Of members and clients, by their keys. Only a cluster that has formed from a list of peers has any. */
@@ -99,7 +111,7 @@ public record ClusterFile(
         }
         List<GroupEntry> groups = new ArrayList<>();
         for (TomlFile group : toml.tables("group")) {
-            group.allowOnly("in [[group]]", List.of("id", "name", "services"));
+            group.allowOnly("in [[group]]", List.of("id", "name", "services", "revision"));
             groups.add(new GroupEntry(group.number("id"), group.text("name"), group.textList("services")));
         }
         requireDistinct(
@@ -120,7 +132,22 @@ public record ClusterFile(
                 toml.hexList("admins", 32),
                 groups,
                 Settings.of(settings));
-        return file.withNames(names(toml, nodes, origin));
+        return file.withNames(names(toml, nodes, origin)).withRevision(revision(toml, origin));
+    }
+
+    /** It stands in the groups because clients of earlier releases refuse an unknown key anywhere above them. */
+    private static int revision(TomlFile toml, String origin) {
+        List<Integer> named = toml.tables("group").stream()
+                .filter(group -> group.has("revision"))
+                .map(group -> group.number("revision"))
+                .distinct()
+                .toList();
+        if (named.size() > 1 || named.stream().anyMatch(revision -> revision < Revisions.OLDEST)) {
+            throw ConfigRefused.usage(
+                    origin + ": the groups have the engine revisions " + named,
+                    "in each [[group]] the same revision, as `concordat init` wrote it");
+        }
+        return named.isEmpty() ? Revisions.OLDEST : named.get(0);
     }
 
     private static SortedMap<Bytes, String> names(TomlFile toml, List<NodeEntry> nodes, String origin) {
@@ -167,6 +194,9 @@ public record ClusterFile(
             out.append("\n[[group]]\nid = ").append(group.id());
             out.append("\nname = ").append(TomlFile.quoted(group.name()));
             out.append("\nservices = ").append(list(group.services())).append('\n');
+            if (revision() > Revisions.OLDEST) {
+                out.append("revision = ").append(revision()).append('\n');
+            }
         }
         for (NodeEntry node : nodes) {
             out.append("\n[[member]]\nnode = ").append(node.node());
@@ -272,15 +302,18 @@ public record ClusterFile(
                 new TreeMap<>(configuration.settings().values());
         differing.entrySet().removeIf(each -> ConfigKeys.same(each.getKey(), each.getValue(), null));
         return new ClusterFile(
-                id,
-                configuration.roster().protocol(),
-                configuration.roster().voters().stream().map(ClusterFile::entry).toList(),
-                keys(configuration, false),
-                keys(configuration, true),
-                configuration.groups().stream()
-                        .map(group -> new GroupEntry(group.id(), group.name(), group.services()))
-                        .toList(),
-                Settings.of(differing));
+                        id,
+                        configuration.roster().protocol(),
+                        configuration.roster().voters().stream()
+                                .map(ClusterFile::entry)
+                                .toList(),
+                        keys(configuration, false),
+                        keys(configuration, true),
+                        configuration.groups().stream()
+                                .map(group -> new GroupEntry(group.id(), group.name(), group.services()))
+                                .toList(),
+                        Settings.of(differing))
+                .withRevision(configuration.revision());
     }
 
     public static NodeEntry entry(ClusterMember member) {

@@ -62,6 +62,19 @@ class TypedFilesTest {
     }
 
     @Test
+    void theEngineRevisionIsTwoUnlessTheGroupsNameAnother() {
+        ClusterFile released = ClusterFile.parse(CLUSTER, "c");
+        String newer = released.withRevision(3).write();
+
+        assertThat(released.revision()).isEqualTo(2);
+        assertThat(released.write()).doesNotContain("revision");
+        assertThat(ClusterFile.parse(newer, "c").revision()).isEqualTo(3);
+        assertThat(ClusterFile.parse(newer, "c").agreed()).isEqualTo(released.agreed());
+        assertThatThrownBy(() -> ClusterFile.parse(newer + "[[group]]\nid=1\nname='b'\nservices=[]\nrevision=2", "c"))
+                .hasMessageContaining("revisions [3, 2]");
+    }
+
+    @Test
     void oldSpellingsAreSentAsTheyAreAndNewOnesAsOldOnes() {
         String settings =
                 """

@@ -5,6 +5,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
@@ -78,7 +79,7 @@ final class SimulatedEpochHost implements EpochHost {
                 world.context.cluster(),
                 configuration.membership(),
                 true,
-                configuration.settings(),
+                Revisions.settings(configuration),
                 Configurations.limits(configuration, world.limits),
                 node.observe(configuration),
                 configuration.groups().stream()
@@ -139,7 +140,7 @@ final class SimulatedEpochHost implements EpochHost {
                 .toList();
         TreeMap<String, List<String>> machines = new TreeMap<>();
         IntStream.range(0, Machines.GROUPS).forEach(group -> machines.put(Configurations.name(group), builds));
-        return new Abilities(first.revision(), new TreeMap<>(), machines);
+        return new Abilities(Revisions.NEWEST, new TreeMap<>(), machines);
     }
 
     @Override

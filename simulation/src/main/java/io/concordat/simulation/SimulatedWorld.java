@@ -7,9 +7,9 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.services.ServiceCatalog;
@@ -112,7 +112,7 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
                         .mapToObj(group -> Configurations.group(group, 0, 0))
                         .toList(),
                 Configurations.with(settings, limits),
-                Integer.parseInt(ExecutionRules.REVISION));
+                Revisions.NEWEST);
     }
 
     /** Epoch 0 for a node that starts now. */

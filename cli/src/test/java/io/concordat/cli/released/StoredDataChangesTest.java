@@ -1,6 +1,7 @@
 package io.concordat.cli.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Node;
@@ -15,8 +16,10 @@ import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +68,36 @@ class StoredDataChangesTest {
 
             StoredDataTest.assertCounters(node);
             Sample.await("the added member serves", node::ready);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"067ddcb0/pbft-stopped", "ada2ab9/raft-stopped"})
+    void aClusterKeepsEveryValueOverItsUpgradeAndTheNextStart(String name) throws Exception {
+        try (Sample sample = new Sample(name, directory)) {
+            sample.startCluster();
+            assertThat(sample.firstNode().configuration().revision()).isEqualTo(2);
+
+            assertThat(sample.run("upgrade").exits(0).object()).containsEntry("revision", 3L);
+
+            StoredDataTest.assertEveryValue(sample);
+            sample.run("snapshot save --all").exits(0);
+            sample.stop();
+            sample.assertVerified();
+            sample.startCluster();
+            StoredDataTest.assertCounters(sample.firstNode());
+            sample.awaitEqualStates("main");
+        }
+    }
+
+    @Test
+    void aRevisionThatWasEditedIntoTheClusterFileIsRefused() throws Exception {
+        try (Sample sample = new Sample("067ddcb0/raft-stopped", directory)) {
+            Path file = sample.homes().get(0).resolve(ClusterFile.NAME);
+            Files.writeString(file, ClusterFile.read(file).withRevision(3).write());
+
+            assertThatThrownBy(() -> sample.start(sample.homes().get(0)))
+                    .hasMessageContaining("begun under engine revision 2");
         }
     }
 

@@ -45,19 +45,7 @@ class StoredDataTest {
                 }
             }
             sample.startCluster();
-            assertCounters(sample.firstNode());
-            assertLocks(sample);
-            CounterClient counters = CounterClient.of(sample.firstNode().group("main"));
-            assertThat(counters.add("hits", 1).get().orThrow()).isEqualTo(2);
-            if (!sample.isFormatOne()) {
-                assertThat(counters.list("lasting", Bytes.EMPTY).get().entries())
-                        .singleElement()
-                        .matches(counter -> counter.value() == 5 && counter.remainingNanos() > 0);
-                assertThat(sample.run("limit take api").exits(0).object()).containsEntry("remaining", 57L);
-                assertOrders(sample.firstNode());
-                sample.awaitEqualStates("orders");
-            }
-            sample.awaitEqualStates("main");
+            assertEveryValue(sample);
         }
     }
 
@@ -90,6 +78,22 @@ class StoredDataTest {
                 assertOrders(node);
             }
         }
+    }
+
+    static void assertEveryValue(Sample sample) throws Exception {
+        assertCounters(sample.firstNode());
+        assertLocks(sample);
+        CounterClient counters = CounterClient.of(sample.firstNode().group("main"));
+        assertThat(counters.add("hits", 1).get().orThrow()).isEqualTo(2);
+        if (!sample.isFormatOne()) {
+            assertThat(counters.list("lasting", Bytes.EMPTY).get().entries())
+                    .singleElement()
+                    .matches(counter -> counter.value() == 5 && counter.remainingNanos() > 0);
+            assertThat(sample.run("limit take api").exits(0).object()).containsEntry("remaining", 57L);
+            assertOrders(sample.firstNode());
+            sample.awaitEqualStates("orders");
+        }
+        sample.awaitEqualStates("main");
     }
 
     static void assertCounters(Node node) {

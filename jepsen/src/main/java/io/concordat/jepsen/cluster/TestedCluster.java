@@ -165,13 +165,14 @@ public final class TestedCluster implements AutoCloseable {
             entries.add(mapping.of(node));
         }
         return new ClusterFile(
-                original.id(),
-                original.protocol(),
-                entries,
-                original.clients(),
-                original.admins(),
-                original.groups(),
-                original.settings());
+                        original.id(),
+                        original.protocol(),
+                        entries,
+                        original.clients(),
+                        original.admins(),
+                        original.groups(),
+                        original.settings())
+                .withRevision(original.revision());
     }
 
     /** The name of a node in the network, and of its directory. */

@@ -6,9 +6,9 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class FixedEpoch implements EpochHost {
 
     @Override
     public Abilities abilities() {
-        return new Abilities(Integer.parseInt(ExecutionRules.REVISION), new TreeMap<>(), new TreeMap<>());
+        return new Abilities(Revisions.of(setup.settings()), new TreeMap<>(), new TreeMap<>());
     }
 
     @Override

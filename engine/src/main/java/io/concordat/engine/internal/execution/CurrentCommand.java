@@ -13,6 +13,7 @@ import java.util.Objects;
  */
 final class CurrentCommand implements Command {
     private final MachineCalls calls;
+    private final int revision;
     private Sessions sessions;
     private long clusterNanos;
     private long index;
@@ -24,7 +25,8 @@ final class CurrentCommand implements Command {
 
     private record Emitted(Bytes session, Bytes event) {}
 
-    CurrentCommand(Sessions sessions, MachineCalls calls) {
+    CurrentCommand(Sessions sessions, MachineCalls calls, int revision) {
+        this.revision = revision;
         this.sessions = sessions;
         this.calls = calls;
     }
@@ -85,7 +87,7 @@ final class CurrentCommand implements Command {
 
     @Override
     public int revision() {
-        return sessions.firstRevision() ? 1 : Command.super.revision();
+        return sessions.firstRevision() ? 1 : revision;
     }
 
     @Override

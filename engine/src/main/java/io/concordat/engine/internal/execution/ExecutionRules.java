@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import java.util.SortedMap;
@@ -14,9 +15,7 @@ import java.util.stream.Stream;
  */
 public record ExecutionRules(SortedMap<String, String> values) {
     private static final String MACHINE = "state machine";
-
-    /** Raise it with every change of the engine after which one log gives other results. */
-    public static final String REVISION = "2";
+    private static final String REVISION = "engine revision";
 
     /** {@code machine}: {@link io.concordat.api.StateMachine#version}. */
     public static ExecutionRules of(Limits limits, Settings settings, String machine) {
@@ -30,7 +29,7 @@ public record ExecutionRules(SortedMap<String, String> values) {
         StateQuota.Bounds state = StateQuota.Bounds.of(settings);
         values.put("limits.state-bytes", Long.toString(state.total()));
         values.put("limits.state-bytes-per-client", Long.toString(state.perClient()));
-        values.put("engine revision", REVISION);
+        values.put(REVISION, Integer.toString(Revisions.of(settings)));
         values.put(MACHINE, machine.replace('\n', ' '));
         return new ExecutionRules(values);
     }
@@ -40,6 +39,10 @@ public record ExecutionRules(SortedMap<String, String> values) {
         return value(MACHINE);
     }
 
+    public String revision() {
+        return value(REVISION);
+    }
+
     /** How many ended sessions the state keeps; 0 if an earlier build has not recorded it. */
     public int sessions() {
         return Integer.parseInt(values.getOrDefault("limits.sessions", "0"));
@@ -47,7 +50,7 @@ public record ExecutionRules(SortedMap<String, String> values) {
 
     /** Whether the end of a session has the same effect under both: it calls the machine, which may emit events. */
     public boolean endsSessionsLike(ExecutionRules other) {
-        return Stream.of(MACHINE, "engine revision", "limits.state-bytes", "limits.session-event-bytes")
+        return Stream.of(MACHINE, REVISION, "limits.state-bytes", "limits.session-event-bytes")
                 .allMatch(key -> value(key).equals(other.value(key)));
     }
 

@@ -87,6 +87,10 @@ final class RulesCheck {
         if (before.equals(rules)) {
             return false;
         }
+        if (!before.revision().equals(rules.revision())) {
+            throw refused("the log was begun under engine revision " + before.revision() + ", and cluster.toml names "
+                    + rules.revision() + ". Put the file back as it was: only `concordat upgrade` raises the revision");
+        }
         long entry = firstThatDepends(before, rules, state.get());
         if (entry > 0 || (restored != null && !restored.equals(log.snapshot()))) {
             throw refused("entries from " + Math.max(entry, executed + 1)

@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -72,10 +73,11 @@ public final class LogReplay {
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
         Settings agreed = configuration().settings();
+        Settings rules = Revisions.settings(configuration());
         MachineSource machines = machines(epoch == 0 && requireSameRules(index));
         this.machine = loaded == null
-                ? GroupMachine.empty(history.context(epoch), code.limits(agreed), agreed, machines)
-                : loaded.restore(history.context(epoch), code.limits(agreed), agreed, machines);
+                ? GroupMachine.empty(history.context(epoch), code.limits(agreed), rules, machines)
+                : loaded.restore(history.context(epoch), code.limits(agreed), rules, machines);
         judgeChanges();
     }
 
@@ -91,7 +93,8 @@ public final class LogReplay {
     public static Result empty(Bytes cluster, Configuration configuration, GroupDefinition group, Code code) {
         GroupContext context = new GroupContext(cluster, group.id(), configuration.epoch());
         Settings agreed = configuration.settings();
-        GroupMachine machine = GroupMachine.empty(context, code.limits(agreed), agreed, code.machines(group, agreed));
+        GroupMachine machine = GroupMachine.empty(
+                context, code.limits(agreed), Revisions.settings(configuration), code.machines(group, agreed));
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
         return new Result(machine.freeze(), group, configuration);
     }
@@ -107,7 +110,11 @@ public final class LogReplay {
             epoch++;
             Settings agreed = configuration().settings();
             machine = GroupMachine.continuing(
-                    machine.freeze(), history.context(epoch), code.limits(agreed), agreed, machines(false));
+                    machine.freeze(),
+                    history.context(epoch),
+                    code.limits(agreed),
+                    Revisions.settings(configuration()),
+                    machines(false));
             judgeChanges();
         }
         if (machine.end() == null) {
@@ -155,7 +162,7 @@ public final class LogReplay {
         }
         Settings agreed = configuration().settings();
         String version = MachineSource.version(definition().name(), code.machines(definition(), agreed));
-        ExecutionRules now = ExecutionRules.of(code.limits(agreed), agreed, version);
+        ExecutionRules now = ExecutionRules.of(code.limits(agreed), Revisions.settings(configuration()), version);
         ExecutionRules before = ExecutionRules.decode(record.slice(Long.BYTES, record.length() - Long.BYTES));
         if (!before.equals(now)) {
             throw new StorageException(
