@@ -16,6 +16,9 @@ public final class TestMachine {
     public final MerkleState state = new MerkleState();
     public final List<Bytes> emitted = new ArrayList<>();
     public final StateMachine machine;
+    /** The engine revision of the next commands. */
+    public int revision = 3;
+
     private long now = 7;
 
     public TestMachine(StateMachine machine) {
@@ -66,6 +69,11 @@ public final class TestMachine {
             @Override
             public long clusterNanos() {
                 return now;
+            }
+
+            @Override
+            public int revision() {
+                return revision;
             }
 
             @Override

@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  concordat counter add hits",
             "  concordat counter add hits -5",
+            "  concordat counter add logins/alice --window 10m",
             "  concordat counter cas hits 42 43 -o json",
             "  concordat counter add hits --receipt hits.json && concordat verify hits.json --keys my/cluster.toml"
         })
@@ -61,8 +62,29 @@ public final class CounterCommands {
     int add(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "N", arity = "0..1", defaultValue = "1") long delta,
+            @Option(
+                            names = "--expire",
+                            paramLabel = "TIME",
+                            description = "In the same command, delete it after TIME; 0s: never.")
+                    @Nullable
+                    Duration expire,
+            @Option(
+                            names = "--window",
+                            paramLabel = "TIME",
+                            description = "As --expire, but an expiry that it has already stays.")
+                    @Nullable
+                    Duration window,
             @Mixin WriteOptions options) {
-        return write(name, options, counters -> counters.add(name, delta));
+        if (expire != null && window != null) {
+            throw CommandFailed.usage("--expire and --window exclude each other", "one of them");
+        }
+        if (window != null) {
+            return write(name, options, counters -> counters.addInWindow(name, delta, window));
+        }
+        return write(
+                name,
+                options,
+                counters -> expire == null ? counters.add(name, delta) : counters.addAndExpire(name, delta, expire));
     }
 
     @Command(name = "set", description = "Set it, and print the new value.")
@@ -87,7 +109,7 @@ public final class CounterCommands {
         return write(name, options, counters -> counters.delete(name));
     }
 
-    @Command(name = "expire", description = "Delete it after TIME, whatever is written until then; 0s: never.")
+    @Command(name = "expire", description = "Delete it after TIME; 0s: never. A counter at 0 has no expiry.")
     int expire(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "TIME") Duration time,

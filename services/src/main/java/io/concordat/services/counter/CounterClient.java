@@ -12,6 +12,7 @@ import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
 import io.concordat.services.counter.CounterMessages.CounterList;
 import io.concordat.services.counter.CounterMessages.CounterReply;
+import io.concordat.services.internal.ExpiringAdd;
 import io.concordat.services.internal.NameLimit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,48 @@ public final class CounterClient {
         return submit(new CounterCommand.Add(Bytes.utf8(name), delta));
     }
 
+    /**
+     * Adds, and deletes the counter after {@code time}, as {@link #add} and {@link #expire} in one command. Refused
+     * with WRONG_VERSION before engine revision 3.
+     */
+    public CompletableFuture<CounterResult> addAndExpire(String name, long delta, Duration time) {
+        return add(name, delta, time, false);
+    }
+
+    /**
+     * As {@link #addAndExpire}, but a deadline that the counter has already stays. So it counts in windows of {@code
+     * time}, each of which begins with its first addition.
+     */
+    public CompletableFuture<CounterResult> addInWindow(String name, long delta, Duration time) {
+        return add(name, delta, time, true);
+    }
+
+    private CompletableFuture<CounterResult> add(String name, long delta, Duration time, boolean keep) {
+        if (time.isNegative()) {
+            return negative(time);
+        }
+        Bytes key = Bytes.utf8(name);
+        ExpiringAdd add = new ExpiringAdd(key, delta, TimeUnit.NANOSECONDS.convert(time), keep);
+        return Futures.map(link.submit(add.encode()), outcome -> {
+            CounterResult result = result(outcome, key);
+            boolean unknownCommand = outcome instanceof Outcome.Reply
+                    && result instanceof CounterResult.Refused refused
+                    && refused.code().equals(ErrorCode.MALFORMED.name())
+                    && NameLimit.of(link).allows(key);
+            return unknownCommand
+                    ? new CounterResult.Refused(
+                            ErrorCode.WRONG_VERSION.name(),
+                            "adding with an expiry needs engine revision 3; run `concordat upgrade`",
+                            null)
+                    : result;
+        });
+    }
+
+    private static CompletableFuture<CounterResult> negative(Duration time) {
+        return CompletableFuture.completedFuture(new CounterResult.Refused(
+                ErrorCode.MALFORMED.name(), "the time of an expiry is negative: " + time, null));
+    }
+
     public CompletableFuture<CounterResult> set(String name, long value) {
         return submit(new CounterCommand.Set(Bytes.utf8(name), value));
     }
@@ -73,8 +116,7 @@ public final class CounterClient {
      */
     public CompletableFuture<CounterResult> expire(String name, Duration time) {
         if (time.isNegative()) {
-            return CompletableFuture.completedFuture(new CounterResult.Refused(
-                    ErrorCode.MALFORMED.name(), "the time of an expiry is negative: " + time, null));
+            return negative(time);
         }
         return submit(new CounterCommand.Expire(Bytes.utf8(name), TimeUnit.NANOSECONDS.convert(time)));
     }

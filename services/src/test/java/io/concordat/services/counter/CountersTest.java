@@ -177,6 +177,46 @@ class CountersTest {
     }
 
     @Test
+    void oneCommandAddsAndMovesTheDeadline() {
+        assertThat(counters.addAndExpire("x", 2, Duration.ofSeconds(10)).join()).isEqualTo(new Value(2));
+        machine.advance(Duration.ofSeconds(9));
+        assertThat(counters.addAndExpire("x", 3, Duration.ofSeconds(10)).join()).isEqualTo(new Value(5));
+        machine.advance(Duration.ofSeconds(9));
+        refused(counters.addAndExpire("x", Long.MAX_VALUE, Duration.ofDays(1)).join(), "COUNTER_OVERFLOW", 5);
+        machine.advance(Duration.ofSeconds(1));
+        assertThat(counters.get("x").join()).isEqualTo(new Value(0));
+        assertThat(machine.machine.nextDeadline()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aWindowBeginsWithItsFirstAddition() {
+        for (int window = 0; window < 2; window++) {
+            for (int second = 1; second <= 10; second++) {
+                assertThat(counters.addInWindow("x", 1, Duration.ofSeconds(10)).join())
+                        .isEqualTo(new Value(second));
+                machine.advance(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    @Test
+    void anAdditionWithAnExpiryNamesWhatIsWrongAndChangesNothing() {
+        Hash empty = machine.state.root();
+        assertThat(counters.addAndExpire("x", 1, Duration.ofSeconds(-1)).join())
+                .asString()
+                .contains("negative");
+        assertThat(counters.addAndExpire("", 1, Duration.ofSeconds(1)).join())
+                .asString()
+                .contains("a name has 1 to");
+        assertThat(counters.addAndExpire("x", 0, Duration.ofSeconds(1)).join()).isEqualTo(new Value(0));
+        machine.revision = 2;
+        assertThat(counters.addInWindow("x", 1, Duration.ofSeconds(1)).join())
+                .asString()
+                .contains("WRONG_VERSION", "concordat upgrade");
+        assertThat(machine.state.root()).isEqualTo(empty);
+    }
+
+    @Test
     void deletedCountersLeaveNothingBehind() {
         Hash empty = machine.state.root();
         counters.set("x", 8).join();

@@ -13,6 +13,7 @@ import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
 import io.concordat.services.counter.CounterMessages.CounterList;
 import io.concordat.services.counter.CounterMessages.CounterReply;
+import io.concordat.services.internal.ExpiringAdd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -54,6 +55,10 @@ public final class Counters implements StateMachine {
     public Bytes apply(Command command) {
         CounterReply reply;
         try {
+            if (ExpiringAdd.is(command.bytes()) && command.revision() >= 3) {
+                return CounterMessages.encode(
+                        add(ExpiringAdd.decode(command.bytes(), nameBytes), command.clusterNanos()));
+            }
             CounterCommand decoded = CounterMessages.decode(command.bytes(), nameBytes);
             if (command.revision() == 1
                     && (decoded instanceof CounterCommand.Delete || decoded instanceof CounterCommand.Expire)) {
@@ -129,12 +134,24 @@ public final class Counters implements StateMachine {
                     return CounterReply.refused(ErrorCode.MALFORMED, 0);
                 }
                 if (found.value != 0) {
-                    long deadline = expire.nanos() == 0 ? 0 : now + Math.min(expire.nanos(), LONGEST_NANOS);
-                    store(name, found, new Counter(found.value, deadline));
+                    store(name, found, new Counter(found.value, deadlineAfter(expire.nanos(), now)));
                 }
                 return CounterReply.value(found.value);
             }
         });
+    }
+
+    private static long deadlineAfter(long nanos, long now) {
+        return nanos == 0 ? 0 : now + Math.min(nanos, LONGEST_NANOS);
+    }
+
+    private CounterReply add(ExpiringAdd add, long now) {
+        CounterReply reply = add(add.name(), counter(add.name(), now), add.delta(), Long.MIN_VALUE, Long.MAX_VALUE);
+        Counter added = counter(add.name(), now);
+        if (reply.refusal() == null && added.value != 0 && !(add.keep() && added.deadline != 0)) {
+            store(add.name(), added, new Counter(added.value, deadlineAfter(add.nanos(), now)));
+        }
+        return reply;
     }
 
     private CounterReply add(Bytes name, Counter found, long delta, long least, long most) {
