@@ -3,12 +3,11 @@ package example;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.concordat.api.Group;
-import io.concordat.bytes.Bytes;
 import io.concordat.node.TestCluster;
 import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.LocalLimiter;
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.Verdict;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -21,11 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -39,41 +33,32 @@ public final class LimitedApi {
 
     /**
      * Lets {@code handler} answer while the tenant in the header {@code X-Tenant} is within its limit, else answers
-     * 429. While the cluster is not {@code reachable} it answers 503 at once: each call would block a thread for a
-     * second, and the tenant is not at fault.
+     * 429. In an outage of the cluster it answers 503, because the tenant is not at fault.
      */
-    static HttpHandler limited(LocalLimiter limiter, BooleanSupplier reachable, HttpHandler handler) {
+    static HttpHandler limited(LocalLimiter limiter, HttpHandler handler) {
         return exchange -> {
             String tenant = exchange.getRequestHeaders().getFirst("X-Tenant");
             if (tenant == null || !TENANT.matcher(tenant).matches()) {
                 answer(exchange, 400, "the header X-Tenant needs 1 to 64 letters, digits or _.@-");
-            } else if (reachable.getAsBoolean() && limiter.tryTake(tenant)) {
+                return;
+            }
+            Verdict verdict = limiter.decide(tenant, 1);
+            if (verdict == Verdict.ADMITTED) {
                 handler.handle(exchange);
+                return;
+            }
+            exchange.getResponseHeaders().set("Retry-After", "1");
+            if (verdict == Verdict.OVER_LIMIT) {
+                answer(exchange, 429, "too many requests of " + tenant);
             } else {
-                exchange.getResponseHeaders().set("Retry-After", "1");
-                if (reachable.getAsBoolean()) {
-                    answer(exchange, 429, "too many requests of " + tenant);
-                } else {
-                    answer(exchange, 503, "the rate limiter is unavailable");
-                }
+                answer(exchange, 503, "the rate limiter is unavailable");
             }
         };
     }
 
-    /** Asks the cluster five times a second, until {@code timer} is shut down. */
-    static BooleanSupplier reachability(Group group, ScheduledExecutorService timer) {
-        LimiterClient probe = LimiterClient.of(group.within(Duration.ofMillis(700)));
-        AtomicBoolean reachable = new AtomicBoolean(true);
-        Runnable ask = () -> reachable.set(probe.list("probe/", Bytes.EMPTY)
-                .handle((limits, failure) -> failure == null)
-                .join());
-        Future<?> unused = timer.scheduleWithFixedDelay(ask, 200, 200, TimeUnit.MILLISECONDS);
-        return reachable::get;
-    }
-
-    static HttpServer server(LocalLimiter limiter, BooleanSupplier reachable, Executor threads) throws IOException {
+    static HttpServer server(LocalLimiter limiter, Executor threads) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        server.createContext("/", limited(limiter, reachable, exchange -> answer(exchange, 200, "hello")));
+        server.createContext("/", limited(limiter, exchange -> answer(exchange, 200, "hello")));
         server.setExecutor(threads);
         server.start();
         return server;
@@ -90,15 +75,13 @@ public final class LimitedApi {
     /** Two servers share a limit of 20 requests in an hour for each tenant; 60 requests come in. */
     public static void main(String[] args) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(32);
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         // A program of its own connects instead: ConcordatClient.connect(Path.of("c/client.toml")).limiter("api/").
         try (TestCluster cluster = TestCluster.raft(3).services("limiter").start()) {
             LimiterClient limits = LimiterClient.of(cluster.group("main"));
             limits.store("api/*", RateLimit.of(20, Duration.ofHours(1))).get();
             try (LocalLimiter first = limits.local("api/");
                     LocalLimiter second = limits.local("api/")) {
-                BooleanSupplier reachable = reachability(cluster.group("main"), timer);
-                HttpServer[] servers = {server(first, reachable, threads), server(second, reachable, threads)};
+                HttpServer[] servers = {server(first, threads), server(second, threads)};
                 HttpClient client = HttpClient.newHttpClient();
                 TreeMap<Integer, Integer> answers = new TreeMap<>();
                 for (int i = 0; i < 60; i++) {
@@ -119,7 +102,6 @@ public final class LimitedApi {
                 }
             }
         } finally {
-            timer.shutdownNow();
             threads.shutdownNow();
         }
     }

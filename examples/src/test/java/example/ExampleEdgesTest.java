@@ -12,11 +12,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -74,23 +70,16 @@ class ExampleEdgesTest {
 
     @Test
     void aLongTenantGets400AndAnOutage503() throws Exception {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (TestCluster cluster = TestCluster.raft(1).services("limiter").start();
                 LocalLimiter limiter = LimiterClient.of(cluster.group("main")).local("api/")) {
-            BooleanSupplier reachable = LimitedApi.reachability(cluster.group("main"), timer);
-            HttpServer server = LimitedApi.server(limiter, reachable, Runnable::run);
+            HttpServer server = LimitedApi.server(limiter, Runnable::run);
             try {
                 assertThat(status(server, "x".repeat(2_000))).isEqualTo(400);
                 cluster.stop(1);
-                while (reachable.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
-                    LockSupport.parkNanos(10_000_000);
-                }
                 assertThat(status(server, "acme")).isEqualTo(503);
             } finally {
                 server.stop(0);
             }
-        } finally {
-            timer.shutdownNow();
         }
     }
 

@@ -9,11 +9,15 @@ import io.concordat.api.Node;
 import io.concordat.config.Limits;
 import io.concordat.services.ServiceCatalog;
 import io.concordat.services.ServiceLink;
+import io.concordat.services.limiter.InOutage;
 import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.LocalLimiter;
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.Verdict;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +74,29 @@ class LocalLimiterTest {
         }
         limiters.forEach(LocalLimiter::close);
         assertThat(granted.get()).isBetween(15_000L, 20_000L);
+    }
+
+    @Test
+    void theCallerChoosesWhatHappensInAnOutage() {
+        ServiceLink silent = ServiceLink.of(command -> new CompletableFuture<>(), query -> new CompletableFuture<>());
+        try (LocalLimiter limiter = new LimiterClient(silent).local("")) {
+            assertThat(limiter.decide("a", 1, Duration.ZERO)).isEqualTo(Verdict.UNAVAILABLE);
+            assertThat(limiter.tryTake("a", 1, InOutage.REFUSE)).isFalse();
+            assertThat(limiter.tryTake("a", 1, InOutage.ADMIT)).isTrue();
+            assertThat(limiter.decide("b", 1, Duration.ofDays(1)))
+                    .as("the outage is known, so the call does not wait")
+                    .isEqualTo(Verdict.UNAVAILABLE);
+        }
+    }
+
+    @Test
+    void aCallOverTheLimitIsRefusedAlsoIfAnOutageWouldAdmitIt() {
+        client.store("a", RateLimit.of(1, Duration.ofDays(1))).join();
+        try (LocalLimiter limiter = client.local("")) {
+            assertThat(limiter.decide("a", 1, ofSeconds(60))).isEqualTo(Verdict.ADMITTED);
+            assertThat(limiter.decide("a", 1, ofSeconds(60))).isEqualTo(Verdict.OVER_LIMIT);
+            assertThat(limiter.tryTake("a", 1, InOutage.ADMIT)).isFalse();
+        }
     }
 
     @Test

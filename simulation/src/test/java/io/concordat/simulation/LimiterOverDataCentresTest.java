@@ -14,8 +14,10 @@ import io.concordat.raft.RaftFactory;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceLink;
+import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.RateLimit;
-import io.concordat.services.limiter.VirtualLimiter;
+import io.concordat.services.limiter.Verdict;
+import io.concordat.services.limiter.internal.Decider;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
@@ -39,8 +41,8 @@ class LimiterOverDataCentresTest {
     private static final long ONE_WAY = 40 * MILLI;
     private static final long TIME = Long.getLong("concordat.limiter.seconds", 12) * SECOND;
     private static final int CENTRES = 3;
-    private static final long PER_SECOND = 10_000;
-    private static final long BURST = 2_000;
+    private static final long PER_SECOND = 1_000;
+    private static final long BURST = 200;
     private static final String NAME = "api";
 
     private final SimulatedCluster cluster = new SimulatedCluster(plan(), 1);
@@ -49,8 +51,6 @@ class LimiterOverDataCentresTest {
     private long demanded;
     private long allowed;
     private long waiting;
-    private long ages;
-    private long oldest;
     private double mostOver = Double.NEGATIVE_INFINITY;
 
     private static SimulationPlan plan() {
@@ -87,24 +87,23 @@ class LimiterOverDataCentresTest {
         double refusedWrongly = Math.max(0, Math.min(demanded, capacity) - allowed) / (double) demanded;
         System.out.printf(
                 "{\"decisionsPerSecond\":%d,\"allowedPerSecond\":%d,\"refusedWrongly\":%.4f,\"waiting\":%.4f,"
-                        + "\"stalenessMillis\":{\"mean\":%d,\"most\":%d},\"overAdmission\":%d}%n",
+                        + "\"overAdmission\":%d}%n",
                 demanded * SECOND / (cluster.time.now() - since),
                 allowed * SECOND / (cluster.time.now() - since),
                 refusedWrongly,
                 waiting / (double) demanded,
-                ages / Math.max(1, allowed) / MILLI,
-                oldest / MILLI,
                 (long) Math.max(0, mostOver));
         assertThat(cluster.invariants.checks.violations()).isEmpty();
         assertThat(mostOver).as("tokens beyond the limit").isLessThanOrEqualTo(0);
-        assertThat(refusedWrongly).isLessThan(0.25);
+        assertThat(refusedWrongly).isLessThan(0.15);
     }
 
-    /** The demand of a data centre: 2,000 to 8,000 a second, each at another time of the day. */
+    /** The demand of a data centre: 200 to 800 a second, each at another time of the day. */
     private final class Client {
         private final int centre;
         private final Incarnation incarnation;
-        private final VirtualLimiter limiter;
+        private final ServiceLink link = ServiceLink.of(this::submit, this::query);
+        private final Decider limiter;
         private final ClusterClient client;
         private final long machine;
         private long commands;
@@ -129,7 +128,8 @@ class LimiterOverDataCentresTest {
                     cluster.limits,
                     ClientSetup.Timeouts.DEFAULTS,
                     cluster.plan.protocol.replies()));
-            limiter = new VirtualLimiter(ServiceLink.of(this::submit, this::query), centre, clock::monotonicNanos);
+            Bytes holder = new ByteWriter(16).u64(0).u64(centre).toBytes();
+            limiter = new Decider(link, "", holder, clock::monotonicNanos, () -> {});
             open();
         }
 
@@ -141,7 +141,8 @@ class LimiterOverDataCentresTest {
                 }
                 session = opened;
                 if (centre == 0) {
-                    limiter.store(NAME, new RateLimit(PER_SECOND, SECOND, BURST))
+                    new LimiterClient(link)
+                            .store(NAME, new RateLimit(PER_SECOND, SECOND, BURST))
                             .thenRun(() -> {
                                 since = cluster.time.now();
                                 clients.forEach(Client::begin);
@@ -163,26 +164,27 @@ class LimiterOverDataCentresTest {
         private void demand() {
             double turns = (double) cluster.time.now() / (10 * SECOND) + (double) centre / CENTRES;
             double day = Math.sin(2 * Math.PI * turns);
-            long each = (long) (SECOND / (5_000 + 3_000 * day));
+            long each = (long) (SECOND / (500 + 300 * day));
             cluster.time.after(each, incarnation, Activity.WORKLOAD, () -> {
                 demand();
                 demanded++;
-                decide(cluster.time.now(), true);
+                decide();
             });
         }
 
-        /** A thread waits for up to a second while more tokens are on their way. */
-        private void decide(long asked, boolean first) {
-            Boolean decision = limiter.decide(NAME);
-            if (decision == null) {
-                waiting += first ? 1 : 0;
-                if (cluster.time.now() - asked < SECOND) {
-                    cluster.time.after(10 * MILLI, incarnation, Activity.WORKLOAD, () -> decide(asked, false));
-                }
-            } else if (decision) {
+        private void decide() {
+            Verdict here = limiter.decideHere(NAME, 1);
+            if (here != null) {
+                count(here);
+            } else {
+                waiting++;
+                CompletableFuture<Void> unused = limiter.ask(NAME, 1).thenAccept(this::count);
+            }
+        }
+
+        private void count(Verdict verdict) {
+            if (verdict == Verdict.ADMITTED) {
                 allowed++;
-                ages += limiter.age(NAME);
-                oldest = Math.max(oldest, limiter.age(NAME));
                 double budget = BURST + (double) PER_SECOND * (cluster.time.now() - since) / SECOND;
                 mostOver = Math.max(mostOver, allowed - budget);
             }

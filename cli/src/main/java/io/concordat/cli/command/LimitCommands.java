@@ -79,7 +79,12 @@ public final class LimitCommands {
         return show(name, write(target, limiter -> limiter.take(name, cost, given)), output);
     }
 
-    @Command(name = "peek", description = "What `take` would answer now. Takes nothing.")
+    @Command(
+            name = "peek",
+            description = {
+                "What `take` would have answered at the group's last write. Takes nothing.",
+                "In an idle Raft group, up to 10 seconds of new tokens are not shown yet."
+            })
     int peek(
             @Parameters(paramLabel = "NAME") String name,
             @Option(names = "--cost", paramLabel = "N", defaultValue = "1", description = "Tokens (default 1).")

@@ -53,8 +53,9 @@ public final class LimiterClient {
     }
 
     /**
-     * Takes {@code cost} tokens under {@code limit} instead of the stored limit. A name has one bucket, so two limits
-     * that apply together need two names.
+     * Takes {@code cost} tokens under {@code limit} instead of the stored limit. A limit that is new for the name
+     * begins with what was consumed under the others, and then counts its own calls. Before engine revision 3 all
+     * limits of a name share one bucket.
      */
     public CompletableFuture<Decision> take(String name, long cost, @Nullable RateLimit limit) {
         LimiterRequest request = new LimiterRequest.Take(Bytes.utf8(name), cost, limit);
@@ -67,7 +68,10 @@ public final class LimiterClient {
         return Futures.map(link.query(request.encode()), outcome -> (Decision) reply(outcome, name));
     }
 
-    /** Stores the limit of a name, or of all names that begin like {@code pattern} when it ends in {@code *}. */
+    /**
+     * Stores the limit of a name, or of all names that begin like {@code pattern} when it ends in {@code *}. It counts
+     * from this command on; what was consumed is kept.
+     */
     public CompletableFuture<Void> store(String pattern, RateLimit limit) {
         LimiterRequest request = new LimiterRequest.Store(Bytes.utf8(pattern), limit);
         return change(request, pattern);
@@ -86,7 +90,7 @@ public final class LimiterClient {
 
     /** Decisions in this process, for names that begin with {@code prefix}. Close it when it is no longer used. */
     public LocalLimiter local(String prefix) {
-        LocalLimiter limiter = LocalLimiter.start(this, prefix);
+        LocalLimiter limiter = LocalLimiter.start(link, prefix);
         if (link instanceof ClusterLink known) {
             known.context().closeWithClient(limiter::stop, limiter.stopped());
         }
@@ -108,14 +112,6 @@ public final class LimiterClient {
         return limiter;
     }
 
-    NameLimit nameLimit() {
-        return NameLimit.of(link);
-    }
-
-    CompletableFuture<LimiterReply> submit(LimiterRequest request) {
-        return link.submit(request.encode()).thenApply(outcome -> reply(outcome, ""));
-    }
-
     private CompletableFuture<Void> change(LimiterRequest request, String pattern) {
         CompletableFuture<Outcome> sent = link.submit(request.encode());
         return Futures.cancelling(sent, sent.thenAccept(outcome -> reply(outcome, pattern)));
@@ -126,7 +122,7 @@ public final class LimiterClient {
             LimiterReply reply = LimiterReply.decode(outcome.orThrow());
             if (reply instanceof LimiterReply.Refused refused) {
                 throw new OutcomeException(new Outcome.Refused(
-                        refused.code().name(), nameLimit().explain(refused.code(), Bytes.utf8(name))));
+                        refused.code().name(), NameLimit.of(link).explain(refused.code(), Bytes.utf8(name))));
             }
             return reply;
         } catch (MalformedException e) {

@@ -52,7 +52,7 @@ public final class LimiterMessages {
          * @param holder 16 random bytes that the client has chosen for itself
          */
         record Renew(Bytes holder, long ttlNanos, List<Share> shares) implements LimiterRequest {
-            /** See {@code Bucket.renew}. */
+            /** See {@code state.Renewal}. */
             public record Share(Bytes name, long holds, long returned, long wanted, @Nullable RateLimit limit) {}
 
             @Override

@@ -35,6 +35,7 @@ class LimitersTest {
     private final MerkleState state = new MerkleState();
     private Limiters limiters = opened();
     private long now = 5 * SECOND;
+    private int revision = 3;
     private Bytes client = Bytes.wrap(new byte[32]);
 
     private Limiters opened() {
@@ -100,7 +101,7 @@ class LimitersTest {
         take("a", 9, TEN_A_SECOND);
         RateLimit hundred = new RateLimit(100, 60 * SECOND, 20);
         assertThat(take("a", 1, hundred).remaining()).isEqualTo(10);
-        assertThat(take("a", 1, TEN_A_SECOND).allowed()).isFalse();
+        assertThat(take("a", 2, TEN_A_SECOND).allowed()).isFalse();
     }
 
     @Test
@@ -168,6 +169,7 @@ class LimitersTest {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             now = SECOND;
+            revision = 2 + seed % 2;
             limiters = new Limiters(100, Collections.emptySortedSet());
             limiters.open(new MerkleState());
             RateLimit limit =
@@ -304,6 +306,11 @@ class LimitersTest {
         @Override
         public long index() {
             return 1;
+        }
+
+        @Override
+        public int revision() {
+            return revision;
         }
 
         @Override

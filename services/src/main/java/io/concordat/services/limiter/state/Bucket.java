@@ -10,7 +10,6 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The tokens of one name: the generic cell rate algorithm (GCRA) in whole numbers, with reservations.
@@ -21,16 +20,27 @@ import org.jspecify.annotations.Nullable;
  * bound of {@link RateLimit} holds over any time, whatever happens to clients.
  *
  * @param at cluster time up to which {@code used} was counted
+ * @param secondRevision whether it was stored under the rules of engine revision 2
  */
-record Bucket(RateLimit limit, long used, long at, List<Reservation> reservations) {
-    /** Clients that may reserve tokens of one name at a time; others ask for each decision. */
-    static final int MAX_RESERVATIONS = 256;
+record Bucket(RateLimit limit, long used, long at, List<Reservation> reservations, boolean secondRevision) {
+    /** The encoded length without reservations. */
+    static final int MIN_BYTES = RateLimit.BYTES + 20;
+
+    private static final long MAX_GRACE_NANOS = 3_600_000_000_000L;
 
     /** Tokens that {@code holder} may spend until {@code ends}, in cluster time. */
     record Reservation(Bytes holder, long tokens, long ends) {}
 
     static Bucket full(RateLimit limit, long now) {
-        return new Bucket(limit, 0, now, List.of());
+        return new Bucket(limit, 0, now, List.of(), false);
+    }
+
+    Bucket inSecondRevision(boolean second) {
+        return second == secondRevision ? this : new Bucket(limit, used, at, reservations, second);
+    }
+
+    private Bucket with(long nowUsed, long time, List<Reservation> reserved) {
+        return new Bucket(limit, nowUsed, time, reserved, secondRevision);
     }
 
     /** The same bucket later: tokens have flowed back, and reservations that ended count as spent at their end. */
@@ -38,22 +48,32 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
         List<Reservation> ended = new ArrayList<>();
         List<Reservation> valid = new ArrayList<>();
         for (Reservation each : reservations) {
-            (each.ends <= now ? ended : valid).add(each);
+            (spentAt(each) <= now ? ended : valid).add(each);
         }
         if (ended.isEmpty()) {
             return refilled(now);
         }
-        ended.sort(Comparator.comparingLong(Reservation::ends));
+        ended.sort(Comparator.comparingLong(this::spentAt));
         Bucket bucket = this;
         for (Reservation each : ended) {
-            bucket = bucket.refilled(each.ends).spent(each.tokens);
+            bucket = bucket.refilled(spentAt(each)).spent(each.tokens);
         }
-        return new Bucket(limit, bucket.used, bucket.at, List.copyOf(valid)).refilled(now);
+        return with(bucket.used, bucket.at, List.copyOf(valid)).refilled(now);
     }
 
-    /** Whether reservations have ended since it was stored: until it is stored again, each look settles them anew. */
-    boolean settled(Bucket stored) {
-        return reservations.size() == stored.reservations.size();
+    /**
+     * A client that was cut off can still return its tokens, for as long as they would need to flow back. If it is
+     * dead, that at most doubles the time for which they are missing.
+     */
+    private long spentAt(Reservation reservation) {
+        return secondRevision
+                ? reservation.ends
+                : reservation.ends + Math.min(MAX_GRACE_NANOS, nanos(parts(reservation.tokens)));
+    }
+
+    /** More than a burst at once is possible only after the limit was lowered; the cap keeps sums within 64 bits. */
+    private long parts(long tokens) {
+        return Math.min(tokens, limit.burst()) * limit.partsPerToken();
     }
 
     private Bucket refilled(long now) {
@@ -63,14 +83,13 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
         long speed = limit.partsPerNano();
         long elapsed = now - at;
         long left = elapsed > used / speed ? 0 : Math.max(0, used - elapsed * speed);
-        return new Bucket(limit, left, now, reservations);
+        return with(left, now, reservations);
     }
 
-    private Bucket spent(long tokens) {
-        // More than a burst at once is possible only after the limit was lowered; the cap keeps the sum within 64 bits.
-        long parts = Math.min(tokens, limit.burst()) * limit.partsPerToken();
-        long most = 2 * limit.burst() * limit.partsPerToken();
-        return new Bucket(limit, Math.min(used + parts, most), at, reservations);
+    /** After {@code tokens} were taken, or were spent from a reservation. */
+    Bucket spent(long tokens) {
+        long most = (secondRevision ? 2 : 1) * parts(limit.burst());
+        return with(Math.min(used + parts(tokens), most), at, reservations);
     }
 
     /** Under another limit, with as many tokens used as before. */
@@ -85,7 +104,17 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
                 .divide(before);
         // More than a burst cannot be used: the rest would only lengthen a wait that the new limit does not ask for.
         long most = other.burst() * other.partsPerToken();
-        return new Bucket(other, converted.min(BigInteger.valueOf(most)).longValueExact(), at, reservations);
+        long capped = converted.min(BigInteger.valueOf(most)).longValueExact();
+        return new Bucket(other, capped, at, reservations, secondRevision);
+    }
+
+    /** A second bucket for the same name, in which the tokens used and reserved here are used. */
+    Bucket copyUnder(RateLimit other) {
+        return spent(reserved()).with(List.of()).under(other);
+    }
+
+    private Bucket with(List<Reservation> reserved) {
+        return with(used, at, reserved);
     }
 
     /** Tokens that could be taken now; negative when a smaller limit took effect while more were reserved. */
@@ -93,22 +122,17 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
         return limit.burst() - tokensUsed() - reserved();
     }
 
-    private long tokensUsed() {
+    long tokensUsed() {
         long parts = limit.partsPerToken();
         return used / parts + (used % parts == 0 ? 0 : 1);
     }
 
-    private long reserved() {
+    long reserved() {
         long sum = 0;
         for (Reservation each : reservations) {
             sum += each.tokens;
         }
         return sum;
-    }
-
-    /** After taking {@code tokens}, which {@link #remaining} must cover. */
-    Bucket take(long tokens) {
-        return spent(tokens);
     }
 
     /** Nanoseconds until {@code tokens} can be taken if nothing else is; -1 when the burst is too small for ever. */
@@ -124,7 +148,7 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
             // Reserved tokens are in the way; the first reservation that ends may free some.
             long first = Long.MAX_VALUE;
             for (Reservation each : reservations) {
-                first = Math.min(first, each.ends);
+                first = Math.min(first, each.ends > at ? each.ends : spentAt(each));
             }
             return Math.max(1, first - at);
         }
@@ -146,73 +170,34 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
         return used == 0 && reservations.isEmpty();
     }
 
-    @Nullable
-    Reservation reservation(Bytes holder) {
+    long reservedFor(Bytes holder) {
         for (Reservation each : reservations) {
             if (each.holder.equals(holder)) {
-                return each;
+                return each.tokens;
             }
         }
-        return null;
+        return 0;
     }
 
-    /** With this reservation of {@code holder}, or without any. */
-    private Bucket with(Bytes holder, @Nullable Reservation reservation) {
+    /** With {@code tokens} in place of what was reserved for {@code holder}. */
+    Bucket reserving(Bytes holder, long tokens, long ends) {
         List<Reservation> all = new ArrayList<>(reservations.size() + 1);
         for (Reservation each : reservations) {
             if (!each.holder.equals(holder)) {
                 all.add(each);
             }
         }
-        if (reservation != null) {
-            all.add(reservation);
+        if (tokens > 0) {
+            all.add(new Reservation(holder.compact(), tokens, ends));
         }
-        return new Bucket(limit, used, at, List.copyOf(all));
+        return with(List.copyOf(all));
     }
 
-    /**
-     * Renews the reservation of {@code holder}. What it neither holds nor returns counts as spent now.
-     *
-     * @param holds unspent tokens that the client continues to use while this command is in flight
-     * @param returned unspent tokens that it has given up
-     * @param wanted tokens that it would like to have afterwards
-     * @param ends the end of the new reservation in cluster time
-     */
-    Renewal renew(Bytes holder, long holds, long returned, long wanted, long ends) {
-        Reservation old = reservation(holder);
-        long before = old == null ? 0 : old.tokens;
-        long kept = Math.min(holds, before);
-        long spent = before - kept - Math.min(returned, before - kept);
-        Bucket settled = spent(spent).with(holder, null);
-        boolean room = settled.reservations.size() < MAX_RESERVATIONS;
-        long added = room ? Math.max(0, settled.share(wanted) - kept) : 0;
-        if (kept + added == 0) {
-            return new Renewal(settled, 0, 0);
-        }
-        Reservation renewed = new Reservation(holder.compact(), kept + added, ends);
-        return new Renewal(settled.with(holder, renewed), kept, added);
-    }
-
-    /** A small part of a large limit is granted unasked, so that a new client need not come back for every token. */
-    private long share(long wanted) {
-        // Many clients that hold tokens and do not use them would take all.
-        boolean few = wanted > 0 && reserved() < limit.burst() / 4;
-        long unasked = few ? Math.min(limit.burst() / 64, remaining() / 4) : 0;
-        return Math.max(unasked, Math.min(wanted, remaining()));
-    }
-
-    /** The bucket afterwards, the tokens of the earlier reservation that are still valid, and the new ones. */
-    record Renewal(Bucket bucket, long kept, long added) {}
-
-    Bytes encode() {
-        ByteWriter out = new ByteWriter(RateLimit.BYTES + 20 + reservations.size() * 32);
+    void encode(ByteWriter out) {
         limit.encode(out);
-        return out.u64(used)
-                .u64(at)
-                .list(
-                        reservations,
-                        (each, to) -> to.raw(each.holder).u64(each.tokens).u64(each.ends))
-                .toBytes();
+        out.u64(used).u64(at).list(reservations, (each, to) -> to.raw(each.holder)
+                .u64(each.tokens)
+                .u64(each.ends));
     }
 
     static Bucket decode(ByteReader in) throws MalformedException {
@@ -220,6 +205,7 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
                 RateLimit.decode(in),
                 in.u64(),
                 in.u64(),
-                in.list(32, r -> new Reservation(r.raw(LimiterRequest.HOLDER_BYTES), r.u64(), r.u64())));
+                in.list(32, r -> new Reservation(r.raw(LimiterRequest.HOLDER_BYTES), r.u64(), r.u64())),
+                false);
     }
 }

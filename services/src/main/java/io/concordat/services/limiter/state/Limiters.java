@@ -5,8 +5,6 @@ import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
-import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
@@ -22,6 +20,7 @@ import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Renew;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Store;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Take;
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.internal.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,17 +30,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Buckets by name and stored limits by pattern, all in keyed state. A bucket that is full again is the same as none; a
- * sweep in cluster time removes such buckets, some at a time.
- */
+/** The state machine of the rate limiter. Its limits and buckets are all in keyed state. */
 public final class Limiters implements StateMachine {
-    private static final Bytes LIMITS = Bytes.utf8("l");
-    private static final Bytes BUCKETS = Bytes.utf8("b");
-    private static final Bytes SWEEP = Bytes.utf8("s");
-    private static final long SWEEP_PAUSE_NANOS = 10_000_000_000L;
-    private static final long SWEEP_STEP_NANOS = 100_000_000L;
-    private static final int SWEPT_AT_ONCE = 1_000;
     private static final int LISTED_AT_ONCE = 500;
     /** A reservation lasts this long at most, so that the tokens of a client that died return. */
     private static final long MAX_TTL_NANOS = 60_000_000_000L;
@@ -50,13 +40,11 @@ public final class Limiters implements StateMachine {
     /** The clients that may say which limits hold; empty: all. */
     private final SortedSet<Bytes> setters;
 
-    /** Derived from the state: the limits for prefixes, without their {@code *}. */
-    private final TreeMap<Bytes, RateLimit> prefixes = new TreeMap<>();
-
     private long allowedCount;
     private long refusedCount;
     private long reservedTokens;
-    private @Nullable KeyedState state;
+    private @Nullable LimitTable limits;
+    private @Nullable UsageTable usages;
 
     public Limiters(int nameBytes, SortedSet<Bytes> setters) {
         this.nameBytes = nameBytes;
@@ -73,12 +61,9 @@ public final class Limiters implements StateMachine {
 
     @Override
     public void open(KeyedState own) {
-        state = own;
-        prefixes.clear();
-        own.scan(LIMITS, LIMITS, (key, value) -> {
-            derive(key.slice(1, key.length() - 1), stored(value, RateLimit::decode));
-            return true;
-        });
+        LimitTable stored = new LimitTable(own);
+        limits = stored;
+        usages = new UsageTable(own, stored);
     }
 
     @Override
@@ -109,21 +94,23 @@ public final class Limiters implements StateMachine {
 
     @Override
     public boolean isFast(Bytes request) {
-        return !request.isEmpty() && request.get(0) <= 3;
+        return !request.isEmpty() && request.get(0) <= 2;
     }
 
     /** {@code command}: null for a query, which must not write. */
     private LimiterReply answer(Bytes bytes, long now, @Nullable Command command) {
+        boolean second = command != null && command.revision() < 3;
+        boolean lease = !second && Lease.is(bytes);
         LimiterRequest request;
         try {
-            request = LimiterRequest.decode(bytes, nameBytes);
+            request = LimiterRequest.decode(lease ? Lease.asRenew(bytes) : bytes, nameBytes);
         } catch (MalformedException e) {
             return new LimiterReply.Refused(ErrorCode.MALFORMED);
         }
         return request.accept(new LimiterRequest.Visitor<LimiterReply>() {
             @Override
             public LimiterReply on(Peek peek) {
-                return decide(peek.name(), peek.cost(), peek.limit(), now, false);
+                return peek(peek, now);
             }
 
             @Override
@@ -133,19 +120,18 @@ public final class Limiters implements StateMachine {
 
             @Override
             public LimiterReply on(Take take) {
-                boolean setsLimit = take.limit() != null;
-                return ifPermitted(command, setsLimit, () -> decide(take.name(), take.cost(), take.limit(), now, true));
+                return ifPermitted(command, take.limit() != null, () -> take(take, now, second));
             }
 
             @Override
             public LimiterReply on(Renew renew) {
                 boolean setsLimit = renew.shares().stream().anyMatch(share -> share.limit() != null);
-                return ifPermitted(command, setsLimit, () -> renew(renew, now));
+                return ifPermitted(command, setsLimit, () -> renew(renew, now, second, lease));
             }
 
             @Override
             public LimiterReply on(Store store) {
-                return ifPermitted(command, true, () -> store(store));
+                return ifPermitted(command, true, () -> store(store, now, second));
             }
         });
     }
@@ -161,125 +147,77 @@ public final class Limiters implements StateMachine {
         return write.get();
     }
 
-    private LimiterReply decide(Bytes name, long cost, @Nullable RateLimit given, long now, boolean take) {
-        RateLimit limit = given == null ? stored(name) : given;
+    /** The name's usage with a bucket for the limit that applies; null if none does. */
+    private Usage.@Nullable Selected select(Bytes name, @Nullable RateLimit given, long now, boolean second) {
+        RateLimit stored = limits().of(name);
+        RateLimit limit = given == null ? stored : given;
         if (limit == null) {
-            return new LimiterReply.Refused(ErrorCode.NO_LIMIT);
+            return null;
         }
-        Bucket bucket = bucket(name, limit, now);
-        boolean allowed = cost <= bucket.remaining();
-        if (take) {
-            allowedCount += allowed ? 1 : 0;
-            refusedCount += allowed ? 0 : 1;
-        }
-        long retryAfter = bucket.retryAfter(cost);
-        if (allowed && take && cost > 0) {
-            bucket = bucket.take(cost);
-            keep(name, bucket, now);
-        }
-        return new Decision(allowed, Math.max(0, bucket.remaining()), retryAfter, bucket.resetAfter());
+        Usage usage = usages().find(name, now);
+        return second ? usage.selectOnly(limit, now) : usage.select(limit, limit.equals(stored), now);
     }
 
-    private LimiterReply renew(Renew renew, long now) {
+    private LimiterReply peek(Peek peek, long now) {
+        Usage.Selected found = select(peek.name(), peek.limit(), now, false);
+        if (found == null) {
+            return new LimiterReply.Refused(ErrorCode.NO_LIMIT);
+        }
+        return decision(peek.cost(), found.bucket(), found.bucket());
+    }
+
+    private LimiterReply take(Take take, long now, boolean second) {
+        Usage.Selected found = select(take.name(), take.limit(), now, second);
+        if (found == null) {
+            return new LimiterReply.Refused(ErrorCode.NO_LIMIT);
+        }
+        boolean allowed = take.cost() <= found.bucket().remaining();
+        allowedCount += allowed ? 1 : 0;
+        refusedCount += allowed ? 0 : 1;
+        Bucket after = allowed ? found.bucket().spent(take.cost()) : found.bucket();
+        Usage usage = found.with(after);
+        Usage noted = second ? usage : usage.notingCost(take.cost(), found.bucket(), now);
+        // A new bucket is kept after a refusal too: its tokens must begin to flow.
+        if ((allowed && take.cost() > 0) || found.created() || noted.exactUntil() != usage.exactUntil()) {
+            usages().keep(take.name(), noted, now);
+        }
+        return decision(take.cost(), found.bucket(), after);
+    }
+
+    private static Decision decision(long cost, Bucket before, Bucket after) {
+        return new Decision(
+                cost <= before.remaining(),
+                Math.max(0, after.remaining()),
+                before.retryAfter(cost),
+                after.resetAfter());
+    }
+
+    private LimiterReply renew(Renew renew, long now, boolean second, boolean lease) {
         long ends = now + Math.min(renew.ttlNanos(), MAX_TTL_NANOS);
         List<Renewed.Granted> grants = new ArrayList<>(renew.shares().size());
         for (Renew.Share share : renew.shares()) {
             boolean named = !share.name().isEmpty() && share.name().length() <= nameBytes;
-            RateLimit limit = share.limit() == null ? stored(share.name()) : share.limit();
-            if (limit == null || !named) {
+            Usage.Selected found = named ? select(share.name(), share.limit(), now, second) : null;
+            if (found == null) {
                 grants.add(new Renewed.Granted(0, 0, -1));
             } else {
-                Bucket.Renewal renewal = bucket(share.name(), limit, now)
-                        .renew(renew.holder(), share.holds(), share.returned(), share.wanted(), ends);
-                keep(share.name(), renewal.bucket(), now);
-                reservedTokens += renewal.added();
-                grants.add(new Renewed.Granted(
-                        renewal.kept(), renewal.added(), renewal.bucket().retryAfter(1)));
+                Renewal renewal = new Renewal(found.bucket(), renew.holder(), share, ends);
+                Renewal.Result result = lease ? renewal.lease(found.usage().exactUntil() > now) : renewal.asAsked();
+                usages().keep(share.name(), found.with(result.bucket()), now);
+                reservedTokens += result.granted().added();
+                grants.add(result.granted());
             }
         }
         return new Renewed(grants);
     }
 
-    private LimiterReply store(Store store) {
-        Bytes key = Bytes.concat(LIMITS, store.pattern()).compact();
-        RateLimit limit = store.limit();
-        if (limit == null) {
-            opened().remove(key);
+    private LimiterReply store(Store store, long now, boolean second) {
+        if (second) {
+            limits().store(store.pattern(), store.limit());
         } else {
-            ByteWriter out = new ByteWriter(RateLimit.BYTES);
-            limit.encode(out);
-            opened().put(key, out.toBytes());
+            usages().changeLimit(store.pattern(), store.limit(), now);
         }
-        derive(store.pattern().compact(), limit);
         return new LimiterReply.Stored();
-    }
-
-    private void derive(Bytes pattern, @Nullable RateLimit limit) {
-        int last = pattern.length() - 1;
-        if (pattern.get(last) == '*') {
-            if (limit == null) {
-                prefixes.remove(pattern.slice(0, last));
-            } else {
-                prefixes.put(pattern.slice(0, last), limit);
-            }
-        }
-    }
-
-    /** The limit of the name itself, else that of the longest prefix. */
-    private @Nullable RateLimit stored(Bytes name) {
-        Bytes exact = opened().get(Bytes.concat(LIMITS, name));
-        if (exact != null) {
-            return stored(exact, RateLimit::decode);
-        }
-        // The greatest key up to the name either is its longest prefix or shares a shorter beginning with it.
-        Bytes from = name;
-        while (true) {
-            var below = prefixes.floorEntry(from);
-            if (below == null) {
-                return null;
-            }
-            Bytes prefix = below.getKey();
-            int common = common(name, prefix);
-            if (common == prefix.length()) {
-                return below.getValue();
-            }
-            from = name.slice(0, common);
-        }
-    }
-
-    private static int common(Bytes a, Bytes b) {
-        int length = 0;
-        while (length < a.length() && length < b.length() && a.get(length) == b.get(length)) {
-            length++;
-        }
-        return length;
-    }
-
-    private static <T> T stored(Bytes entry, ByteReader.Decoder<T> decoder) {
-        try {
-            return ByteReader.all(entry, decoder);
-        } catch (MalformedException e) {
-            throw new IllegalStateException("the state holds a damaged limit or bucket", e);
-        }
-    }
-
-    private Bucket bucket(Bytes name, RateLimit limit, long now) {
-        Bytes found = opened().get(Bytes.concat(BUCKETS, name));
-        return found == null
-                ? Bucket.full(limit, now)
-                : stored(found, Bucket::decode).at(now).under(limit);
-    }
-
-    private void keep(Bytes name, Bucket bucket, long now) {
-        Bytes key = Bytes.concat(BUCKETS, name).compact();
-        if (bucket.idle()) {
-            opened().remove(key);
-            return;
-        }
-        opened().put(key, bucket.encode());
-        if (opened().get(SWEEP) == null) {
-            sweepAgain(now + SWEEP_PAUSE_NANOS, BUCKETS);
-        }
     }
 
     /** Since this machine was opened: decisions of the group, and tokens reserved for decisions of clients. */
@@ -294,89 +232,33 @@ public final class Limiters implements StateMachine {
 
     @Override
     public long nextDeadline() {
-        Bytes sweep = opened().get(SWEEP);
-        return sweep == null ? Long.MAX_VALUE : sweep.u64(0);
+        return usages().nextDeadline();
     }
 
-    /** Removes buckets that are full again, from where the last step ended. */
     @Override
     public void expire(Expiry due) {
-        long now = due.clusterNanos();
-        Bytes sweep = opened().get(SWEEP);
-        if (sweep == null || sweep.u64(0) > now) {
-            return;
-        }
-        List<Entry> some = entries(BUCKETS, sweep.slice(8, sweep.length() - 8), SWEPT_AT_ONCE);
-        for (Entry each : some) {
-            Bucket stored = stored(each.value, Bucket::decode);
-            Bucket current = stored.at(now);
-            if (current.idle()) {
-                opened().remove(each.key);
-            } else if (!current.settled(stored)) {
-                opened().put(each.key, current.encode());
-            }
-        }
-        if (some.size() == SWEPT_AT_ONCE) {
-            sweepAgain(now + SWEEP_STEP_NANOS, some.get(some.size() - 1).key);
-        } else if (entries(BUCKETS, BUCKETS, 1).isEmpty()) {
-            opened().remove(SWEEP);
-        } else {
-            sweepAgain(now + SWEEP_PAUSE_NANOS, BUCKETS);
-        }
-    }
-
-    private void sweepAgain(long time, Bytes from) {
-        opened().put(
-                        SWEEP,
-                        new ByteWriter(8 + from.length()).u64(time).raw(from).toBytes());
+        usages().expire(due.clusterNanos());
     }
 
     private LimiterReply list(ListLimits list, long now) {
-        boolean buckets = !list.after().isEmpty() && list.after().get(0) == 1;
+        boolean inUse = !list.after().isEmpty() && list.after().get(0) == 1;
         Bytes after = list.after().isEmpty()
                 ? list.after()
                 : list.after().slice(1, list.after().length() - 1);
         List<Listed.Entry> found = new ArrayList<>();
-        if (!buckets) {
-            for (Entry each : entriesAfter(LIMITS, list.prefix(), after, LISTED_AT_ONCE)) {
-                RateLimit limit = stored(each.value, RateLimit::decode);
-                found.add(new Listed.Entry(each.name(), false, limit, limit.burst(), 0));
-            }
+        if (!inUse) {
+            found.addAll(limits().list(list.prefix(), after, LISTED_AT_ONCE));
         }
         int room = LISTED_AT_ONCE - found.size();
-        for (Entry each : entriesAfter(BUCKETS, list.prefix(), buckets ? after : Bytes.EMPTY, room)) {
-            Bucket bucket = stored(each.value, Bucket::decode).at(now);
-            long remaining = Math.max(0, bucket.remaining());
-            found.add(new Listed.Entry(each.name(), true, bucket.limit(), remaining, bucket.resetAfter()));
-        }
+        found.addAll(usages().list(list.prefix(), inUse ? after : Bytes.EMPTY, room, now));
         return new Listed(found, found.size() == LISTED_AT_ONCE);
     }
 
-    private record Entry(Bytes key, Bytes value) {
-        Bytes name() {
-            return key.slice(1, key.length() - 1);
-        }
+    private LimitTable limits() {
+        return Objects.requireNonNull(limits, "open comes first");
     }
 
-    private List<Entry> entriesAfter(Bytes kind, Bytes prefix, Bytes after, int most) {
-        Bytes last = Bytes.concat(kind, after);
-        List<Entry> found = entries(Bytes.concat(kind, prefix), last, most + 1);
-        found.removeIf(each -> each.key.equals(last));
-        return found.subList(0, Math.min(most, found.size()));
-    }
-
-    private List<Entry> entries(Bytes prefix, Bytes from, int most) {
-        List<Entry> found = new ArrayList<>();
-        if (most > 0) {
-            opened().scan(prefix, from, (key, value) -> {
-                found.add(new Entry(key, value));
-                return found.size() < most;
-            });
-        }
-        return found;
-    }
-
-    private KeyedState opened() {
-        return Objects.requireNonNull(state, "open comes first");
+    private UsageTable usages() {
+        return Objects.requireNonNull(usages, "open comes first");
     }
 }

@@ -1,0 +1,178 @@
+package io.concordat.services.limiter.internal;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.Futures;
+import io.concordat.error.ErrorCode;
+import io.concordat.services.ServiceLink;
+import io.concordat.services.internal.NameLimit;
+import io.concordat.services.limiter.LimiterMessages.LimiterReply;
+import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
+import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Take;
+import io.concordat.services.limiter.Verdict;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A local limiter without its thread and without waiting, so that it also runs in virtual time. A call is decided from
+ * reserved {@link Tokens} if they cover it, and by the group otherwise. Thread-safe; one thread calls {@link #step}.
+ */
+public final class Decider {
+    /** A caller need not wait longer: the group then counts as unreachable. */
+    public static final long PATIENCE_NANOS = WatchedLink.SILENCE_NANOS;
+
+    private static final long SWEEP_NANOS = Tokens.USABLE_NANOS / 8;
+
+    private final WatchedLink link;
+    private final NameLimit nameLimit;
+    private final String prefix;
+    private final LongSupplier clock;
+    private final Renewer renewer;
+    private final ConcurrentHashMap<String, Tokens> names = new ConcurrentHashMap<>();
+    private long swept;
+    private volatile boolean closed;
+
+    /**
+     * Starts nothing.
+     *
+     * @param holder random, and different for each decider
+     * @param wake is called when {@link #step} has work; it must not block
+     */
+    public Decider(ServiceLink link, String prefix, Bytes holder, LongSupplier clock, Runnable wake) {
+        this.link = new WatchedLink(link, clock);
+        this.nameLimit = NameLimit.of(link);
+        this.prefix = prefix;
+        this.clock = clock;
+        this.renewer = new Renewer(this.link, holder, clock, wake);
+        this.swept = clock.getAsLong();
+    }
+
+    /** Null if the group must decide: see {@link #ask}. */
+    public @Nullable Verdict decideHere(String name, long cost) {
+        if (closed) {
+            return Verdict.UNAVAILABLE;
+        }
+        Tokens tokens = tokens(name);
+        long now = clock.getAsLong();
+        if (tokens.spend(cost, now)) {
+            return Verdict.ADMITTED;
+        }
+        if (link.inOutage(now)) {
+            // Waiting callers would use up the threads of their program.
+            return Verdict.UNAVAILABLE;
+        }
+        return tokens.refuses(cost, now) ? Verdict.OVER_LIMIT : null;
+    }
+
+    private Tokens tokens(String name) {
+        Tokens known = names.get(name);
+        return known != null ? known : names.computeIfAbsent(name, this::newTokens);
+    }
+
+    private Tokens newTokens(String name) {
+        Bytes whole = Bytes.utf8(prefix + name);
+        if (!nameLimit.allows(whole)) {
+            throw new IllegalArgumentException(nameLimit.explain(ErrorCode.MALFORMED, whole));
+        }
+        return new Tokens(whole, clock.getAsLong(), renewer::add);
+    }
+
+    /** Fails with {@link IllegalStateException} if the name has no limit. Cancel it to give up. */
+    public CompletableFuture<Verdict> ask(String name, long cost) {
+        CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+        take(tokens(name), cost, verdict, true);
+        return verdict;
+    }
+
+    private void take(Tokens tokens, long cost, CompletableFuture<Verdict> verdict, boolean first) {
+        if (verdict.isDone()) {
+            return;
+        }
+        long sentAt = clock.getAsLong();
+        tokens.refusals.sent();
+        CompletableFuture<Outcome> call = link.submit(new Take(tokens.name, cost, null).encode());
+        CompletableFuture<?> unused = call.whenComplete((outcome, cancelled) -> {
+            LimiterReply reply = cancelled == null ? Renewer.reply(outcome) : null;
+            if (reply instanceof Decision decision) {
+                tokens.refusals.decided(cost, decision, sentAt);
+            }
+            tokens.refusals.ended();
+            if (!(reply instanceof Decision decision)) {
+                undecided(tokens, reply, verdict);
+                return;
+            }
+            CompletableFuture<Void> earlierRenewal = tokens.renewed();
+            if (!closed) {
+                tokens.decided(cost, decision, clock.getAsLong());
+            }
+            if (decision.allowed() || !first || decision.retryAfterNanos() < 0) {
+                verdict.complete(decision.allowed() ? Verdict.ADMITTED : Verdict.OVER_LIMIT);
+            } else {
+                Futures.whenDone(earlierRenewal, () -> refused(tokens, cost, decision, verdict));
+            }
+        });
+        CompletableFuture<Verdict> unusedSame = Futures.cancelling(call, verdict);
+    }
+
+    /** The tokens that the group lacked may be reserved for this very process. */
+    private void refused(Tokens tokens, long cost, Decision decision, CompletableFuture<Verdict> verdict) {
+        if (verdict.isDone()) {
+            return;
+        }
+        long now = clock.getAsLong();
+        if (tokens.spend(cost, now)) {
+            verdict.complete(Verdict.ADMITTED);
+        } else if (tokens.held() + decision.remaining() >= cost) {
+            // If a renewal is in flight, the tokens go back with the one after it.
+            CompletableFuture<Void> returned = tokens.giveBack(now).thenCompose(ended -> tokens.renewed());
+            Futures.whenDone(returned, () -> take(tokens, cost, verdict, false));
+        } else {
+            verdict.complete(Verdict.OVER_LIMIT);
+        }
+    }
+
+    private static void undecided(Tokens tokens, @Nullable LimiterReply reply, CompletableFuture<Verdict> verdict) {
+        if (new LimiterReply.Refused(ErrorCode.NO_LIMIT).equals(reply)) {
+            verdict.completeExceptionally(new IllegalStateException("no limit is stored for '" + tokens.name.toUtf8()
+                    + "': store one for this name or a prefix with LimiterClient.store or `concordat limit set`"));
+        } else {
+            verdict.complete(Verdict.UNAVAILABLE);
+        }
+    }
+
+    /** Sends what is due. Returns after how many nanoseconds to call it again, unless it is woken earlier. */
+    public long step() {
+        long now = clock.getAsLong();
+        if (closed) {
+            names.values().removeIf(tokens -> {
+                CompletableFuture<Void> unused = tokens.giveBack(now);
+                return tokens.retire();
+            });
+        } else if (now - swept > SWEEP_NANOS) {
+            swept = now;
+            names.values().removeIf(tokens -> tokens.maintain(now));
+        }
+        boolean sent = renewer.sendSome(clock.getAsLong());
+        // While names are in use, an outage is noticed before a caller has to wait for it.
+        if (!closed && (!names.isEmpty() || link.inOutage(now)) && link.needsProbe(now)) {
+            renewer.probe();
+        }
+        return sent ? 0 : Tokens.ROUND_NANOS;
+    }
+
+    /** Admits nothing more. Further steps give the unused tokens back. */
+    public void close() {
+        closed = true;
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** After {@link #close}: whether the group has all unused tokens. */
+    public boolean hasGivenBack() {
+        return names.isEmpty();
+    }
+}

@@ -1,0 +1,165 @@
+package io.concordat.services.limiter;
+
+import static io.concordat.services.limiter.LimiterWorld.MILLI;
+import static io.concordat.services.limiter.LimiterWorld.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.services.limiter.LimiterWorld.Call;
+import io.concordat.services.limiter.LimiterWorld.Client;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What local limiters decide, and what they cost the group, in virtual time. */
+class LocalDecisionsTest {
+    private static final RateLimit DAILY = RateLimit.of(6_400, Duration.ofDays(1));
+
+    /** Calls at even times, and runs until they are answered. */
+    private static List<Call> calls(LimiterWorld world, Client client, int count, long gap, long cost) {
+        List<Call> made = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            world.at(world.now + i * gap, () -> made.add(client.call(cost)));
+        }
+        world.runUntil(world.now + count * gap + 10 * MILLI);
+        return made;
+    }
+
+    private static long admitted(List<Call> calls) {
+        return calls.stream().filter(call -> call.verdict == Verdict.ADMITTED).count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aLargeLimitIsDecidedWithoutTheGroup(int revision) {
+        LimiterWorld world = new LimiterWorld(revision, RateLimit.of(100_000, Duration.ofSeconds(1)));
+        assertThat(admitted(calls(world, world.client(MILLI), 50_000, MILLI / 50, 1)))
+                .isEqualTo(50_000);
+        assertThat(world.commands).isLessThan(500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 100, 1_000})
+    void aFloodGetsTheRateAndDoesNotReachTheGroup(long burst) {
+        LimiterWorld world = new LimiterWorld(3, new RateLimit(200, SECOND, burst));
+        assertThat(admitted(calls(world, world.client(MILLI), 100_000, MILLI / 20, 1)))
+                .isBetween(burst + 900, burst + 1_002);
+        assertThat(world.commands).isLessThan(5_000);
+    }
+
+    @Test
+    void aLoweredLimitHoldsOnceTheReservationIsRenewed() {
+        LimiterWorld world = new LimiterWorld(3, RateLimit.of(1_000_000, Duration.ofHours(1)));
+        Client client = world.client(MILLI);
+        calls(world, client, 5, MILLI, 1);
+        world.store(RateLimit.of(10, Duration.ofHours(1)));
+        world.runUntil(world.now + SECOND);
+        assertThat(admitted(calls(world, client, 100, 5 * MILLI, 1)))
+                .as("some of the first five still count")
+                .isBetween(5L, 9L);
+    }
+
+    @Test
+    void aRaisedLimitReachesALimiterThatRefusesAFlood() {
+        LimiterWorld world = new LimiterWorld(3, new RateLimit(1, 3_600 * SECOND, 5));
+        Client client = world.client(MILLI);
+        assertThat(admitted(calls(world, client, 500, MILLI, 1))).isEqualTo(5);
+        world.store(new RateLimit(100, SECOND, 5));
+        world.runUntil(world.now + SECOND);
+        assertThat(admitted(calls(world, client, 100, 20 * MILLI, 1))).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shortJobsUseOnlyWhatTheyTake(int revision) {
+        LimiterWorld world = new LimiterWorld(revision, DAILY);
+        for (int job = 0; job < 20; job++) {
+            Client client = world.client(MILLI);
+            calls(world, client, 10, MILLI, 1);
+            client.close();
+        }
+        world.runUntil(world.now + SECOND);
+        assertThat(world.remaining()).isEqualTo(6_200);
+    }
+
+    @Test
+    void aProcessThatDiesLosesLittleOfASlowLimit() {
+        LimiterWorld world = new LimiterWorld(3, DAILY);
+        Client client = world.client(MILLI);
+        calls(world, client, 1, MILLI, 1);
+        client.dead = true;
+        world.runUntil(world.now + 3 * SECOND);
+        assertThat(world.remaining()).isGreaterThanOrEqualTo(6_396);
+    }
+
+    @Test
+    void tokensOfAnIdleNameReturnAndItsLimiterFallsSilent() {
+        LimiterWorld world = new LimiterWorld(3, RateLimit.of(6_400, Duration.ofDays(100)));
+        calls(world, world.client(MILLI), 500, MILLI, 1);
+        world.runUntil(world.now + 13 * SECOND);
+        assertThat(world.remaining()).isEqualTo(5_900);
+        long commands = world.commands;
+        world.runUntil(world.now + 60 * SECOND);
+        assertThat(world.commands).isEqualTo(commands);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no quorum", "cut off", "answers lost"})
+    void inAnOutageCallsAreAnsweredAtOnceAndUnusedTokensReturnAfterIt(String fault) {
+        LimiterWorld world = new LimiterWorld(3, RateLimit.of(6_400, Duration.ofDays(100)));
+        Client client = world.client(MILLI);
+        calls(world, client, 500, MILLI, 1);
+        world.runUntil(world.now + SECOND);
+        assertThat(world.remaining()).as("some are reserved").isLessThan(5_900);
+        world.quorum = !fault.equals("no quorum");
+        client.cutOff = fault.equals("cut off");
+        client.losesAnswers = fault.equals("answers lost");
+        world.runUntil(world.now + 2 * SECOND);
+
+        assertThat(calls(world, client, 100, 200 * MILLI, 1))
+                .allMatch(call -> call.verdict == Verdict.UNAVAILABLE && call.answered == call.asked);
+
+        world.quorum = true;
+        client.cutOff = false;
+        client.losesAnswers = false;
+        world.runUntil(world.now + 4 * SECOND);
+        assertThat(admitted(calls(world, client, 1, MILLI, 1))).isOne();
+        client.close();
+        world.runUntil(world.now + SECOND);
+        assertThat(world.remaining()).isEqualTo(5_899);
+    }
+
+    @Test
+    void theHalfSecondThatAByzantinePrimaryCanGainIsNotUsed() {
+        LimiterWorld world = new LimiterWorld(3, RateLimit.of(100_000, Duration.ofSeconds(1)));
+        Client client = world.client(MILLI);
+        calls(world, client, 1, MILLI, 1);
+        client.cutOff = true;
+        world.runUntil(1_400 * MILLI);
+        assertThat(client.call(1).verdict).isEqualTo(Verdict.ADMITTED);
+        world.runUntil(1_500 * MILLI);
+        assertThat(client.call(1).verdict)
+                .as("cluster time may have reached two seconds")
+                .isNotEqualTo(Verdict.ADMITTED);
+    }
+
+    @Test
+    void aCostAboveTheBurstReservesNothing() {
+        LimiterWorld world = new LimiterWorld(3, RateLimit.of(1_000, Duration.ofSeconds(1)));
+        Client client = world.client(MILLI);
+        assertThat(calls(world, client, 100, MILLI, 1_001)).allMatch(call -> call.verdict == Verdict.OVER_LIMIT);
+        assertThat(world.remaining()).isEqualTo(1_000);
+        assertThat(admitted(calls(world, client, 1, MILLI, 1))).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3, 7, 60})
+    void oneProcessGetsTheWholeBurstAlthoughSomeOfItIsReserved(long cost) {
+        LimiterWorld world = new LimiterWorld(3, new RateLimit(1, 86_400 * SECOND, 1 + 2 * 420));
+        Client client = world.client(MILLI);
+        calls(world, client, 1, MILLI, 1);
+        assertThat(admitted(calls(world, client, 900, 20 * MILLI, cost))).isEqualTo(2 * 420 / cost);
+    }
+}
