@@ -4,8 +4,8 @@ import io.concordat.bytes.Bytes;
 
 /**
  * A state machine's part of the replicated state: an ordered map of bytes. Use it only on the thread that calls the
- * machine; the result of {@link #freeze} can be used anywhere. Keys and values are not copied, so do not store slices
- * of large buffers.
+ * machine; the result of {@link #freeze} can be used anywhere. The order of the writes of one call has no effect on
+ * the state hash.
  */
 public interface KeyedState extends View {
     void put(Bytes key, Bytes value);

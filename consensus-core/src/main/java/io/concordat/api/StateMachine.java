@@ -16,13 +16,12 @@ import org.jspecify.annotations.Nullable;
  * hash tables. One thread at a time calls it. It must not block or do I/O.
  *
  * <p>If a command throws an exception, its changes of keyed state and its events are dropped, the caller gets {@code
- * FAILED}, and a new machine is opened on the state. That costs as much as {@link #open}, so answer invalid input with
- * a reply instead. An error of the JVM or its class path ({@link VirtualMachineError}, {@link LinkageError}, {@link
+ * FAILED}, and a new machine is opened on the state, unless {@link #rolledBack} keeps the old one. An error of the JVM or its class path ({@link VirtualMachineError}, {@link LinkageError}, {@link
  * java.util.ServiceConfigurationError}, {@link java.io.IOError}) stops the replica, because other replicas may not have
  * the same error.
  *
- * <p>Keep the state in the {@link KeyedState} given to {@link #open}. Snapshots, state hashes and restarts then cost
- * only what has changed. A machine with its own data structure overrides {@link #freeze} and {@link #restore} instead,
+ * <p>Keep the state in the {@link KeyedState} given to {@link #open}. State hashes then cost only what has changed, and
+ * snapshots write only that. A machine with its own data structure overrides {@link #freeze} and {@link #restore} instead,
  * and is copied in full each time. Such a structure cannot be rolled back, so an exception in {@link #apply}, {@link
  * #expire} or {@link #sessionEnded} stops the replica.
  */
@@ -71,6 +70,16 @@ public interface StateMachine {
      * rolled back because the state is full, the machine then stays in use; otherwise a new one is opened.
      */
     default boolean keyedOnly(Bytes command) {
+        return false;
+    }
+
+    /**
+     * The last call of {@link #apply}, {@link #expire} or {@link #sessionEnded} has failed, or was refused because the
+     * state is full, and its changes of keyed state are undone. Return true to stay in use, after undoing what that
+     * call did to the fields of the machine, such as an index. Otherwise a new machine is opened, which costs as much
+     * as {@link #open}. It may read the state, but not write it. An exception counts as false.
+     */
+    default boolean rolledBack() {
         return false;
     }
 

@@ -2,6 +2,10 @@ package io.concordat.api;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +49,34 @@ public final class StateMap<V> {
 
     /** Visits keys that start with {@code prefix} in the order of their UTF-8 bytes. */
     public void forEach(String prefix, BiConsumer<String, V> visitor) {
-        Bytes start = Bytes.utf8(prefix);
-        state.scan(start, start, (key, value) -> {
+        forEach(KeyRange.prefix(prefix), visitor);
+    }
+
+    /** Visits the keys of the range. The visitor may write to the map; the visit does not see that. */
+    public void forEach(KeyRange range, BiConsumer<String, V> visitor) {
+        state.scan(range, (key, value) -> {
             String name = key.toUtf8();
             visitor.accept(name, decode(name, value));
             return true;
         });
+    }
+
+    /** A copy of the entries of the range, in its order. */
+    public List<Map.Entry<String, V>> entries(KeyRange range) {
+        List<Map.Entry<String, V>> entries = new ArrayList<>();
+        forEach(range, (key, value) -> entries.add(new AbstractMap.SimpleImmutableEntry<>(key, value)));
+        return entries;
+    }
+
+    /** The first entry of the range; null if it has none. */
+    public Map.@Nullable Entry<String, V> first(KeyRange range) {
+        List<Map.Entry<String, V>> found = entries(range.limit(1));
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** How many keys the range has. No value is decoded. */
+    public long count(KeyRange range) {
+        return state.count(range);
     }
 
     private @Nullable V decode(String key, Bytes value) {

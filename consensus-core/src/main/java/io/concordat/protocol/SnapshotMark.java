@@ -40,12 +40,15 @@ public record SnapshotMark(SnapshotId id, Membership membership, long clusterNan
      */
     public record SnapshotId(long index, long term, Hash hash, Hash root, Hash manifest, long bytes, int chunks) {
         public static final int CHUNK_BYTES = 1 << 20;
-        /** At most 1,024 sections of keyed state, and one for the machine's own structure. */
+        /** At most 1,024 sections of keyed state in buckets, and one for the machine's own structure. */
         public static final int MAX_SECTIONS = 1_024 + 1;
+
+        /** Of each section of keyed state in a tree, but the last. */
+        public static final int LEAST_SECTION_BYTES = CHUNK_BYTES / 8;
 
         /** The highest number of chunks for this size: the last chunk of each section may be short. */
         public static long mostChunks(long bytes) {
-            return bytes / CHUNK_BYTES + MAX_SECTIONS;
+            return bytes / LEAST_SECTION_BYTES + MAX_SECTIONS;
         }
 
         /** The position after which a log continues from this snapshot. */

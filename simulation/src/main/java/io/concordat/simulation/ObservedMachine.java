@@ -177,6 +177,11 @@ final class ObservedMachine implements StateMachine {
         return forMachine(command) && machine.keyedOnly(withoutId(command));
     }
 
+    @Override
+    public boolean rolledBack() {
+        return machine.rolledBack() && (services == null || services.rolledBack());
+    }
+
     /** A query has no id in front. */
     @Override
     public boolean isFast(Bytes request) {

@@ -11,6 +11,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine;
@@ -74,10 +75,34 @@ class StoredExecutionTest {
         }
     }
 
+    @Test
+    void theTreeOfAnUpgradeIsEqualWhateverSnapshotAReplicaHadLoaded() throws Exception {
+        List<Step> steps = steps("067ddcb0");
+        GroupMachine old = open(new MerkleState());
+        steps.subList(0, 300).forEach(step -> old.apply(step.entry()));
+        Settings upgraded = Revisions.with(Settings.NONE, 3);
+        GroupMachine steady = open(new MerkleState(old.keyed()), upgraded);
+        GroupMachine restarted = open(new MerkleState(restored(old).keyed()), upgraded);
+        assertThat(steady.freeze().root()).isEqualTo(steps.get(299).root());
+
+        for (Step step : steps.subList(300, 600)) {
+            restarted = open(new MerkleState(restarted.keyed()), upgraded);
+            restarted.apply(step.entry());
+            steady.apply(step.entry());
+            assertThat(restarted.freeze().root())
+                    .isEqualTo(steady.freeze().root())
+                    .isNotEqualTo(step.root());
+        }
+    }
+
     private static GroupMachine open(MerkleState state) throws MalformedException {
+        return open(state, Settings.NONE);
+    }
+
+    private static GroupMachine open(MerkleState state, Settings settings) throws MalformedException {
         ServiceCatalog catalog = ServiceCatalog.onClassPath();
         return new GroupMachine(
-                CONTEXT, LIMITS, Settings.NONE, () -> catalog.mount(List.of("counter", "lock"), LIMITS), state);
+                CONTEXT, LIMITS, settings, () -> catalog.mount(List.of("counter", "lock"), LIMITS), state);
     }
 
     private static GroupMachine restored(GroupMachine machine) throws MalformedException {

@@ -148,6 +148,11 @@ public final class DiagnosedMachine implements StateMachine {
     }
 
     @Override
+    public boolean rolledBack() {
+        return reported("rolledBack", null, machine::rolledBack);
+    }
+
+    @Override
     public boolean isFast(Bytes request) {
         return reported("isFast", request, () -> machine.isFast(request));
     }

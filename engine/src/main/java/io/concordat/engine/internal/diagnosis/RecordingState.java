@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.diagnosis;
 
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
@@ -53,6 +54,16 @@ final class RecordingState implements KeyedState {
     @Override
     public void scan(Bytes prefix, Bytes from, Visitor visitor) {
         state.scan(prefix, from, visitor);
+    }
+
+    @Override
+    public void scan(KeyRange range, Visitor visitor) {
+        state.scan(range, visitor);
+    }
+
+    @Override
+    public long count(KeyRange range) {
+        return state.count(range);
     }
 
     @Override

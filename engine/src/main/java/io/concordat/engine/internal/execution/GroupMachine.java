@@ -53,7 +53,10 @@ public final class GroupMachine {
     /** Results of a batch are handed over early beyond this size: small requests can have large results. */
     private static final int HELD_BYTES = 1 << 20;
 
+    private static final int TREE_REVISION = 3;
+
     private final GroupContext context;
+    private final int revision;
     private final MerkleState state;
     private final StateQuota.Bounds bounds;
     private final UserMachine user;
@@ -87,13 +90,14 @@ public final class GroupMachine {
             throws MalformedException {
         this.context = context;
         this.state = state;
+        this.revision = Revisions.of(settings);
         this.bounds = StateQuota.Bounds.of(settings);
         StateQuota quota = new StateQuota(state, bounds);
         this.sessions = new Sessions(state, limits, quota);
         this.facts = GroupFacts.read(state);
         Bytes configuration = state.get(GroupFacts.CONFIGURATION_KEY);
         this.membership = configuration == null ? null : Membership.decode(configuration);
-        this.execution = new CurrentCommand(sessions, machines.calls(), Revisions.of(settings));
+        this.execution = new CurrentCommand(sessions, machines.calls(), revision);
         execution.batch(facts.index(), facts.effectiveNanos());
         EpochEnd marked = EpochEnd.read(state);
         this.end = marked != null && marked.ends(context) ? marked : null;
@@ -177,14 +181,14 @@ public final class GroupMachine {
         user.restore(own);
     }
 
-    /** Copies the entries that {@link #contradiction} compares, as far as {@code part} of a state holds them. */
-    public static void copyFacts(View part, KeyedState to) {
-        for (Bytes key : List.of(GroupFacts.KEY, GroupFacts.CONFIGURATION_KEY)) {
-            Bytes value = part.get(key);
-            if (value != null) {
+    /** Copies those of the visited entries that {@link #contradiction} compares. */
+    public static View.Visitor copyingFacts(KeyedState to) {
+        return (key, value) -> {
+            if (key.equals(GroupFacts.KEY) || key.equals(GroupFacts.CONFIGURATION_KEY)) {
                 to.put(key, value);
             }
-        }
+            return true;
+        };
     }
 
     /** How the index, time or configuration in {@code state} differs from the claimed one; null when it does not. */
@@ -228,6 +232,10 @@ public final class GroupMachine {
                 facts.index());
         broken = true;
         state.writable(true);
+        if (revision >= TREE_REVISION) {
+            // Not when the group is opened: the base of an epoch must be equal whoever writes it.
+            state.becomeTree();
+        }
         long now = Math.max(facts.effectiveNanos(), batch.proposedNanos());
         execution.batch(batch.index(), now);
         HeldResults results = new HeldResults(batch.bundles().size(), early);
@@ -506,6 +514,11 @@ public final class GroupMachine {
     /** Memory that the keyed state is estimated to take. */
     public long stateBytes() {
         return state.bytes();
+    }
+
+    /** The keyed state as it is now, in O(1). */
+    public FrozenState keyed() {
+        return state.freeze();
     }
 
     /** See {@link MerkleState#takeOverwrittenBytes}. */

@@ -4,6 +4,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
 import java.io.InputStream;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The user's state machine over its part of the group's state. A call that throws has no effect: its writes are rolled
- * back, its events are dropped, and a new machine is opened, because fields of the old one may be half changed. The
+ * back, its events are dropped, and a new machine is opened, unless the old one can undo the changes of its fields. The
  * same exception occurs on all replicas.
  *
  * <p>Two cases stop the replica instead: errors that may occur on one replica only (out of memory, a missing class),
@@ -178,22 +179,21 @@ public final class UserMachine {
             return OptionalLong.of(keepWrites ? calls.writing("nextDeadline", machine::nextDeadline) : tryDeadline());
         } catch (MachineFailure e) {
             e.rethrowIfLocal();
-            state.undoAfter(0);
+            state.undo();
             calls.report(e, moment.index(), "No timer of this group runs while it fails.");
             return OptionalLong.empty();
         }
     }
 
     private long tryDeadline() {
-        int writes = state.writes();
+        FrozenState before = state.freeze();
         int events = moment.events();
         try {
             return calls.writing("nextDeadline", machine::nextDeadline);
         } finally {
-            if (state.writes() > writes) {
+            if (state.revertTo(before)) {
                 calls.warn("nextDeadline() has written to the state. The write is undone; move it to expire().");
             }
-            state.undoAfter(writes);
             moment.dropAfter(events);
         }
     }
@@ -291,7 +291,7 @@ public final class UserMachine {
     /** Changes of a machine's own structure cannot be seen. The answer is kept, because {@code freeze} may copy it. */
     private boolean mayHaveChanged() {
         hadOwnStructure = hadOwnStructure || hasOwnStructure();
-        return hadOwnStructure || state.writes() > 0;
+        return hadOwnStructure || state.changedSinceMark();
     }
 
     /**
@@ -319,13 +319,23 @@ public final class UserMachine {
     private void undo(boolean derived) {
         state.undo();
         moment.drop();
-        if (derived) {
+        if (derived && !staysInUse()) {
             machine = opener.replace(machine, true, moment.index());
-            if (state.writes() > 0) {
+            if (state.changedSinceMark()) {
                 changes.addUnlisted();
                 calls.warn("open() has written to the state after a failed call, on all replicas. To store first"
                         + " values only once, store a marker with them that no command removes.");
             }
+        }
+    }
+
+    private boolean staysInUse() {
+        try {
+            return calls.reading("rolledBack", machine::rolledBack);
+        } catch (MachineFailure e) {
+            e.rethrowIfLocal();
+            calls.report(e, moment.index(), "A new machine is opened.");
+            return false;
         }
     }
 

@@ -111,7 +111,7 @@ final class DueSnapshots {
         if (machine.end() != null) {
             return; // the next epoch writes this state as its base
         }
-        boolean due = schedule.executed(entry) || (outdated && entry.index() % stride == 0);
+        boolean due = schedule.executed(entry, machine.keyed()) || (outdated && entry.index() % stride == 0);
         boolean requested = entry.index() == requestedAt;
         if (requested && !ready(true)) {
             refuse("the previous snapshot is still being written, or none can be");

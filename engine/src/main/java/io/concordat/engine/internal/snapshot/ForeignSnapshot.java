@@ -26,7 +26,7 @@ public final class ForeignSnapshot {
         this.store = SnapshotStore.open(new ChunkFolder(manifest, chunks));
     }
 
-    /** Compares all chunks with the state hash. Holds one section in memory at a time. */
+    /** Compares all chunks with the state hash. Holds little of it in memory at a time. */
     public void verify() throws IOException {
         LoadedSnapshot.verify(store, manifest);
     }
@@ -39,11 +39,6 @@ public final class ForeignSnapshot {
     }
 
     private void copyOwn(OutputStream out) throws IOException {
-        for (int number = 0; number < manifest.chunks().size(); number++) {
-            if (manifest.chunks().get(number).section() == manifest.keyedSections()) {
-                Bytes content = store.wholeChunk(manifest, number);
-                out.write(content.backingArray(), content.backingOffset(), content.length());
-            }
-        }
+        ChunkStream.own(store, manifest).transferTo(out);
     }
 }

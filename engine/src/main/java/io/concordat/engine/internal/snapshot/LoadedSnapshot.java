@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.View;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteReader;
@@ -15,6 +16,7 @@ import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.state.TreeRecords;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -37,14 +39,19 @@ import org.slf4j.LoggerFactory;
 public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable InputStream own, boolean newRules) {
     /** Reads all of it; takes as long as the disk and the hashing need, so not for loops that serve clients. */
     public static LoadedSnapshot load(SnapshotStore store, Manifest manifest) throws IOException {
-        MerkleState state = new MerkleState();
-        int next = 0;
-        for (int section = 0; section < manifest.keyedSections(); section++) {
-            next = read(store, manifest, section, next, state);
+        MerkleState state;
+        if (manifest.keyed() instanceof Manifest.Buckets buckets) {
+            state = new MerkleState();
+            int next = 0;
+            for (int section = 0; section < buckets.sections(); section++) {
+                next = read(store, manifest, section, next, state);
+            }
+        } else {
+            state = new MerkleState(readTree(store, manifest, TreeRecords::read));
         }
-        mustBe(manifest, manifest.buckets().root(), state.root());
-        mustBe(manifest, manifest.own(), digest(store, manifest, next));
-        InputStream own = manifest.own() == null ? null : new OwnStructure(store, manifest, next);
+        mustBe(manifest, manifest.keyed().root(), state.root());
+        mustBe(manifest, manifest.own(), ownDigest(store, manifest));
+        InputStream own = manifest.own() == null ? null : ChunkStream.own(store, manifest);
         return new LoadedSnapshot(manifest, state, own, false);
     }
 
@@ -97,22 +104,43 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
 
     /**
      * Checks everything that {@link #load} checks, and what the manifest says beside the state against the state, whose
-     * root proves it. Holds one section at a time: the replica still has the state that this one replaces.
+     * root proves it. Holds little of it at a time: the replica still has the state that this one replaces.
      */
     static void verify(SnapshotStore store, Manifest manifest) throws IOException {
         MerkleState facts = new MerkleState();
-        int next = 0;
-        for (int section = 0; section < manifest.keyedSections(); section++) {
-            MerkleState part = new MerkleState();
-            next = read(store, manifest, section, next, part);
-            mustBe(manifest, manifest.section(section).root(), part.root());
-            GroupMachine.copyFacts(part, facts);
+        View.Visitor copy = GroupMachine.copyingFacts(facts);
+        if (manifest.keyed() instanceof Manifest.Buckets buckets) {
+            int next = 0;
+            for (int section = 0; section < buckets.sections(); section++) {
+                MerkleState part = new MerkleState();
+                next = read(store, manifest, section, next, part);
+                mustBe(manifest, buckets.section(section).root(), part.root());
+                part.scan(Bytes.EMPTY, Bytes.EMPTY, copy);
+            }
+        } else {
+            Hash found = readTree(store, manifest, (in, length) -> TreeRecords.rootOf(in, length, copy));
+            mustBe(manifest, manifest.keyed().root(), found);
         }
-        mustBe(manifest, manifest.own(), digest(store, manifest, next));
+        mustBe(manifest, manifest.own(), ownDigest(store, manifest));
         String wrong =
                 GroupMachine.contradiction(facts, manifest.index(), manifest.clusterNanos(), manifest.membership());
         if (wrong != null) {
             throw DamagedSnapshotException.disproved(manifest.index(), wrong);
+        }
+    }
+
+    private interface TreeReader<T> {
+        T read(InputStream in, long length) throws IOException, MalformedException;
+    }
+
+    private static <T> T readTree(SnapshotStore store, Manifest manifest, TreeReader<T> reader) throws IOException {
+        long length = manifest.chunks().subList(0, manifest.keyedChunks()).stream()
+                .mapToLong(Chunk::length)
+                .sum();
+        try {
+            return reader.read(ChunkStream.keyed(store, manifest), length);
+        } catch (MalformedException e) {
+            throw DamagedSnapshotException.disproved(manifest.index(), String.valueOf(e.getMessage()));
         }
     }
 
@@ -161,10 +189,9 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         return length > in.remaining() ? null : in.raw(length);
     }
 
-    /** Of the chunks from {@code first} on, which hold the state machine's own structure. */
-    private static Hash digest(SnapshotStore store, Manifest manifest, int first) throws IOException {
+    private static Hash ownDigest(SnapshotStore store, Manifest manifest) throws IOException {
         MessageDigest digest = Hash.newDigest();
-        for (int i = first; i < manifest.chunks().size(); i++) {
+        for (int i = manifest.keyedChunks(); i < manifest.chunks().size(); i++) {
             Bytes content = store.wholeChunk(manifest, i);
             digest.update(content.backingArray(), content.backingOffset(), content.length());
         }
@@ -176,48 +203,6 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         if (expected != null && !expected.equals(found)) {
             throw DamagedSnapshotException.disproved(
                     manifest.index(), "its content has state hash " + found + ", not " + expected);
-        }
-    }
-
-    /**
-     * The structure of the machine's own, chunk by chunk: all of it need not fit the heap beside what is built from it.
-     */
-    static final class OwnStructure extends InputStream {
-        private final SnapshotStore store;
-        private final Manifest manifest;
-        private int next;
-        private Bytes chunk = Bytes.EMPTY;
-        private int at;
-
-        /** {@code first}: the chunk that it begins with; it ends with the last. */
-        OwnStructure(SnapshotStore store, Manifest manifest, int first) {
-            this.store = store;
-            this.manifest = manifest;
-            this.next = first;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int length) throws IOException {
-            if (length == 0) {
-                return 0;
-            }
-            while (at == chunk.length()) {
-                if (next == manifest.chunks().size()) {
-                    return -1;
-                }
-                chunk = store.wholeChunk(manifest, next++);
-                at = 0;
-            }
-            int count = Math.min(length, chunk.length() - at);
-            System.arraycopy(chunk.backingArray(), chunk.backingOffset() + at, into, offset, count);
-            at += count;
-            return count;
         }
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a snapshot. Its encoding is canonical and depends on log and configuration alone, so that replicas
- * with equal state write equal manifests. The buckets' digests tie it to the state's root before a chunk is seen.
+ * with equal state write equal manifests. Only the content of the chunks proves the state's root.
  *
  * @param term of the entry at {@code index}, and {@code hash} that entry's
  * @param clusterNanos the cluster time of the state
@@ -33,17 +33,58 @@ public record Manifest(
         Membership membership,
         long clusterNanos,
         Pace pace,
-        BucketDigests buckets,
+        Keyed keyed,
         @Nullable Hash own,
-        int bucketsPerSection,
         List<Chunk> chunks) {
-    /** 64 GiB of state; a longer manifest would not fit a frame. */
+    /** About 24 GiB of keyed state, or 64 GiB of a machine's own; a longer manifest would not fit a frame. */
     static final int MAX_CHUNKS = 1 << 16;
 
     /** Most bytes of an encoded manifest. */
     public static final int MAX_BYTES = (1 << 18) + BucketDigests.LENGTH + MAX_CHUNKS * Chunk.ENCODED;
 
-    private static final Bytes MAGIC = Bytes.utf8("concordat/snapshot/1\n");
+    private static final Bytes OF_BUCKETS = Bytes.utf8("concordat/snapshot/1\n");
+    private static final Bytes OF_TREE = Bytes.utf8("concordat/snapshot/2\n");
+
+    /** What a manifest says about the keyed state. Its kind is the version of the format. */
+    public sealed interface Keyed {
+        Hash root();
+
+        /** The section of the machine's own structure. */
+        int ownSection();
+    }
+
+    /** Sections are numbered in order, each with so many neighbouring buckets. */
+    public record Buckets(BucketDigests digests, int perSection) implements Keyed {
+        @Override
+        public Hash root() {
+            return digests.root();
+        }
+
+        @Override
+        public int ownSection() {
+            return sections();
+        }
+
+        int sections() {
+            return BucketDigests.BUCKETS / perSection;
+        }
+
+        /** Of a state that holds the entries of {@code section} alone. */
+        BucketDigests section(int section) {
+            byte[] part = new byte[BucketDigests.LENGTH];
+            int length = perSection * Hash.LENGTH;
+            digests.all().slice(section * length, length).copyTo(part, section * length);
+            return new BucketDigests(Bytes.wrap(part));
+        }
+    }
+
+    /** Sections are numbered by their first keys. */
+    public record Tree(Hash root) implements Keyed {
+        @Override
+        public int ownSection() {
+            return -1;
+        }
+    }
 
     public Manifest {
         chunks = List.copyOf(chunks);
@@ -51,19 +92,14 @@ public record Manifest(
 
     /** The state hash. */
     public Hash root() {
-        return FrozenGroup.root(buckets.root(), own);
+        return FrozenGroup.root(keyed.root(), own);
     }
 
-    int keyedSections() {
-        return BucketDigests.BUCKETS / bucketsPerSection;
-    }
-
-    /** Of a state that holds the entries of {@code section} alone. */
-    BucketDigests section(int section) {
-        byte[] part = new byte[BucketDigests.LENGTH];
-        int length = bucketsPerSection * Hash.LENGTH;
-        buckets.all().slice(section * length, length).copyTo(part, section * length);
-        return new BucketDigests(Bytes.wrap(part));
+    /** How many chunks hold keyed state. Those of the machine's own structure follow. */
+    int keyedChunks() {
+        return (int) chunks.stream()
+                .filter(chunk -> chunk.section() != keyed.ownSection())
+                .count();
     }
 
     public long bytes() {
@@ -92,10 +128,19 @@ public record Manifest(
     public Bytes encode() {
         Bytes members = membership.encode();
         ByteWriter out = new ByteWriter(BucketDigests.LENGTH + members.length() + 256 + chunks.size() * Chunk.ENCODED);
-        out.raw(MAGIC).u64(index).u64(term).raw(hash.bytes()).sized(members);
-        out.u64(clusterNanos).u64(pace.bytes()).u64(pace.commands()).raw(buckets.all());
+        Buckets buckets = keyed instanceof Buckets some ? some : null;
+        out.raw(buckets == null ? OF_TREE : OF_BUCKETS)
+                .u64(index)
+                .u64(term)
+                .raw(hash.bytes())
+                .sized(members);
+        out.u64(clusterNanos).u64(pace.bytes()).u64(pace.commands());
+        out.raw(buckets == null ? keyed.root().bytes() : buckets.digests().all());
         out.u8(own == null ? 0 : 1).raw(own == null ? Bytes.EMPTY : own.bytes());
-        out.u32(bucketsPerSection).u32(chunks.size());
+        if (buckets != null) {
+            out.u32(buckets.perSection());
+        }
+        out.u32(chunks.size());
         for (Chunk chunk : chunks) {
             out.u32(chunk.section())
                     .u32(chunk.length())
@@ -107,8 +152,10 @@ public record Manifest(
 
     public static Manifest decode(Bytes encoded) throws MalformedException {
         ByteReader in = new ByteReader(encoded);
-        if (!in.raw(MAGIC.length()).equals(MAGIC)) {
-            throw new MalformedException("not a snapshot manifest of version 1");
+        Bytes magic = in.raw(OF_TREE.length());
+        boolean tree = magic.equals(OF_TREE);
+        if (!tree && !magic.equals(OF_BUCKETS)) {
+            throw new MalformedException("not a snapshot manifest of version 1 or 2");
         }
         long index = in.u64();
         long term = in.u64();
@@ -116,19 +163,23 @@ public record Manifest(
         Membership membership = Membership.decode(in.sized(1 << 18));
         long clusterNanos = in.u64();
         Pace pace = new Pace(in.u64(), in.u64());
-        BucketDigests buckets = new BucketDigests(in.raw(BucketDigests.LENGTH));
+        Bytes digests = in.raw(tree ? Hash.LENGTH : BucketDigests.LENGTH);
         Hash own = flag(in.u8()) ? new Hash(in.raw(Hash.LENGTH)) : null;
-        int perSection = in.u32();
-        if (perSection < 1 || perSection > BucketDigests.BUCKETS || Integer.bitCount(perSection) != 1) {
-            throw new MalformedException("sections of " + perSection + " buckets");
-        }
-        int sections = BucketDigests.BUCKETS / perSection + (own == null ? 0 : 1);
-        List<Chunk> chunks = chunks(in, sections);
+        Keyed keyed = tree ? new Tree(new Hash(digests)) : new Buckets(new BucketDigests(digests), perSection(in));
+        List<Chunk> chunks = chunks(in, keyed, own != null);
         in.end();
         if (index < 1 || term < 0 || clusterNanos < 0 || pace.bytes() < 0 || pace.commands() < 0) {
             throw new MalformedException("a snapshot at index " + index + " of term " + term);
         }
-        return new Manifest(index, term, hash, membership, clusterNanos, pace, buckets, own, perSection, chunks);
+        return new Manifest(index, term, hash, membership, clusterNanos, pace, keyed, own, chunks);
+    }
+
+    private static int perSection(ByteReader in) throws MalformedException {
+        int buckets = in.u32();
+        if (buckets < 1 || buckets > BucketDigests.BUCKETS || Integer.bitCount(buckets) != 1) {
+            throw new MalformedException("sections of " + buckets + " buckets");
+        }
+        return buckets;
     }
 
     private static boolean flag(int value) throws MalformedException {
@@ -138,7 +189,7 @@ public record Manifest(
         return value == 1;
     }
 
-    private static List<Chunk> chunks(ByteReader in, int sections) throws MalformedException {
+    private static List<Chunk> chunks(ByteReader in, Keyed keyed, boolean own) throws MalformedException {
         int count = in.count(Chunk.ENCODED);
         if (count > MAX_CHUNKS) {
             throw new MalformedException(count + " chunks, the limit is " + MAX_CHUNKS);
@@ -147,8 +198,12 @@ public record Manifest(
         int last = 0;
         for (int i = 0; i < count; i++) {
             Chunk chunk = new Chunk(in.u32(), in.u32(), new Hash(in.raw(Hash.LENGTH)), in.u32());
-            if (chunk.section() < last || chunk.section() >= sections) {
-                throw new MalformedException("section " + chunk.section() + " after " + last + " of " + sections);
+            int section = chunk.section();
+            boolean follows = keyed instanceof Buckets buckets
+                    ? section >= last && section < buckets.sections()
+                    : section >= 0 && last >= 0;
+            if (section == keyed.ownSection() ? !own : !follows) {
+                throw new MalformedException("section " + section + " after " + last);
             }
             if (chunk.length() < 1 || chunk.length() > Chunk.MAX) {
                 throw new MalformedException("a chunk of " + chunk.length() + " bytes");
@@ -162,18 +217,19 @@ public record Manifest(
     /**
      * One piece of a snapshot, named by its content: equal pieces of two snapshots are one file.
      *
-     * @param section neighbouring buckets of keyed state in the order of their numbers, then the state
-     *     machine's own structure; a section fills one chunk or several
+     * @param section a part of the keyed state, or after those the state machine's own structure; a section
+     *     fills one chunk or several
      * @param crc CRC32C of the content
      */
     public record Chunk(int section, int length, Hash hash, int crc) {
         /** Most bytes of one chunk. */
         public static final int MAX = SnapshotId.CHUNK_BYTES;
 
+        static final String FILE = "chunk-";
         static final int ENCODED = 4 + 4 + Hash.LENGTH + 4;
 
         String file() {
-            return "chunk-" + hash.toHex();
+            return FILE + hash.toHex();
         }
 
         boolean matches(Bytes content) {

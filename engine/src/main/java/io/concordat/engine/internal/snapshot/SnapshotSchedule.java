@@ -3,6 +3,8 @@ package io.concordat.engine.internal.snapshot;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.state.FrozenState;
+import io.concordat.engine.internal.state.TreeState;
 
 /**
  * At which indexes a snapshot is due: after so many commands or bytes of batches since the last such index. Depends on
@@ -10,6 +12,8 @@ import io.concordat.config.Settings;
  * skips an index, it never takes another. Confined to the applying loop.
  */
 public final class SnapshotSchedule {
+    private static final long LARGE_BYTES = 16 << 20;
+
     private final long everyBytes;
     private final long everyCommands;
     private final int stride;
@@ -26,14 +30,18 @@ public final class SnapshotSchedule {
         }
     }
 
-    /** The entry was executed; returns whether a snapshot is due at its index. */
-    public boolean executed(LogEntry entry) {
+    /** The entry was executed and has given {@code state}; returns whether a snapshot is due at its index. */
+    public boolean executed(LogEntry entry, FrozenState state) {
         long commands = pace.commands();
         for (Bundle bundle : entry.batch().bundles()) {
             commands = sum(commands, bundle.count());
         }
         pace = new Pace(sum(pace.bytes(), entry.size()), commands);
         boolean enough = pace.bytes() >= everyBytes || pace.commands() >= everyCommands;
+        if (state instanceof TreeState tree && tree.bytes() > LARGE_BYTES) {
+            // A snapshot reads the whole state. This bounds its share of the cost of a write, and of a restart.
+            enough = enough && (pace.bytes() >= tree.bytes() || pace.commands() >= tree.count());
+        }
         boolean due = enough && entry.index() % stride == 0;
         pace = due ? Pace.NONE : pace;
         return due;

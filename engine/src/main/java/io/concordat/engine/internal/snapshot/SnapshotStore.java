@@ -8,7 +8,6 @@ import io.concordat.engine.internal.snapshot.Manifest.ManifestFile;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,12 +28,12 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
     private static final String MANIFEST = "manifest-";
-    private static final String CHUNK = "chunk-";
     private static final String PENDING = "pending-";
     private static final String PART = ".part";
     private static final String DAMAGED = "damaged-";
 
     private final SnapshotFolder folder;
+    private final ChunkFiles files;
     private final TreeMap<String, Manifest> published = new TreeMap<>();
     private final List<DamagedSnapshotException> damaged = new ArrayList<>();
     private final List<Draft> drafts = new ArrayList<>();
@@ -42,12 +41,14 @@ public final class SnapshotStore {
 
     private SnapshotStore(SnapshotFolder folder) {
         this.folder = folder;
+        this.files = new ChunkFiles(folder);
     }
 
     /** Reads the manifests; chunks are verified when they are used. */
     public static SnapshotStore open(SnapshotFolder folder) throws IOException {
         SnapshotStore store = new SnapshotStore(folder);
         for (String file : folder.list()) {
+            store.files.found(file);
             if (file.startsWith(MANIFEST) && !file.endsWith(PART)) {
                 try {
                     store.published.put(file, store.manifest(file));
@@ -101,26 +102,23 @@ public final class SnapshotStore {
     /** Verified; null when the file is not there. */
     @Nullable
     Bytes chunk(Manifest manifest, int number) throws IOException {
-        Chunk chunk = manifest.chunks().get(number);
-        Bytes content;
         try {
-            content = folder.read(chunk.file(), Chunk.MAX);
-        } catch (NoSuchFileException e) {
-            return null;
+            return files.read(manifest.chunks().get(number));
+        } catch (ChunkFiles.Broken e) {
+            if (e.missing) {
+                return null;
+            }
+            throw DamagedSnapshotException.chunk(manifest, number, e);
         }
-        if (!chunk.matches(content)) {
-            throw DamagedSnapshotException.chunk(manifest, number, "hash mismatch");
-        }
-        return content;
     }
 
     /** As {@link #chunk}, for a snapshot that must be whole. */
     Bytes wholeChunk(Manifest manifest, int number) throws IOException {
-        Bytes content = chunk(manifest, number);
-        if (content == null) {
-            throw DamagedSnapshotException.chunk(manifest, number, "the file is missing");
+        try {
+            return files.read(manifest.chunks().get(number));
+        } catch (ChunkFiles.Broken e) {
+            throw DamagedSnapshotException.chunk(manifest, number, e);
         }
-        return content;
     }
 
     /**
@@ -187,21 +185,42 @@ public final class SnapshotStore {
 
         /** Durable when the snapshot is {@linkplain #publish published}; an intact file is kept. */
         void save(Chunk chunk, Bytes content) throws IOException {
+            save(chunk, content, null);
+        }
+
+        /** As above; may keep only the differences from {@code similar}. */
+        void save(Chunk chunk, Bytes content, @Nullable Chunk similar) throws IOException {
             synchronized (SnapshotStore.this) {
                 chunks.add(chunk.file());
+                if (similar != null) {
+                    chunks.add(similar.file());
+                }
             }
-            if (!holds(chunk)) {
-                replace(chunk.file(), content);
+            try {
+                files.read(chunk);
+            } catch (ChunkFiles.Broken e) {
+                // A whole file takes precedence, so it repairs a damaged chunk and all that are made of it.
+                ChunkFiles.Stored stored = similar != null && e.missing && e.file.equals(chunk.file())
+                        ? files.stored(chunk, content, similar)
+                        : new ChunkFiles.Stored(chunk.file(), content);
+                replace(stored.file(), stored.content());
+                files.found(stored.file());
             }
         }
 
-        /** Whether the chunk's file is there and intact. */
+        /** Whether the chunk's files are there and intact. */
         boolean holds(Chunk chunk) throws IOException {
             try {
-                return chunk.matches(folder.read(chunk.file(), Chunk.MAX));
-            } catch (NoSuchFileException e) {
+                files.read(chunk);
+                return true;
+            } catch (ChunkFiles.Broken e) {
                 return false;
             }
+        }
+
+        /** The chunks of the newest snapshot; empty if there is none. */
+        List<Chunk> predecessors() {
+            return manifests().stream().findFirst().map(Manifest::chunks).orElse(List.of());
         }
 
         /** The names of the chunks become durable before the manifest, so a manifest never lacks a chunk. */
@@ -285,8 +304,10 @@ public final class SnapshotStore {
         published.values().forEach(m -> m.chunks().forEach(c -> needed.add(c.file())));
         pending().forEach(m -> m.chunks().forEach(c -> needed.add(c.file())));
         drafts.forEach(d -> needed.addAll(d.chunks));
+        files.keepOnly(needed);
         for (String file : folder.list()) {
-            boolean orphan = file.startsWith(CHUNK) && !needed.contains(file.split("\\.", 2)[0]);
+            String chunk = ChunkFiles.chunkOf(file);
+            boolean orphan = chunk != null && !needed.contains(chunk);
             if (orphan || (file.endsWith(PART) && drafts.isEmpty())) {
                 folder.delete(file);
             }
@@ -312,9 +333,9 @@ public final class SnapshotStore {
             this.disproved = disproved;
         }
 
-        private static DamagedSnapshotException chunk(Manifest manifest, int number, String message) {
+        private static DamagedSnapshotException chunk(Manifest manifest, int number, ChunkFiles.Broken cause) {
             String record = "snapshot " + manifest.index() + " chunk " + number;
-            return new DamagedSnapshotException(manifest.chunks().get(number).file(), record, message);
+            return new DamagedSnapshotException(cause.file, record, String.valueOf(cause.getMessage()));
         }
 
         /** Every chunk is what the manifest names; the manifest itself claims what is not so. */

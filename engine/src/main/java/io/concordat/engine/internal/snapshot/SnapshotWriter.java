@@ -10,18 +10,21 @@ import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
-import io.concordat.engine.internal.state.BucketDigests;
+import io.concordat.engine.internal.state.TreeState;
 import io.concordat.protocol.Event;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -248,18 +251,16 @@ public final class SnapshotWriter {
      * one thread at a time, not necessarily the same.
      */
     public static final class WriteJob {
-        /** How much of keyed state a section holds on average, so that most fit one chunk. */
-        private static final int SECTION_BYTES = Chunk.MAX / 2;
-
         private final SnapshotStore.Draft draft;
         private final FrozenGroup frozen;
         private final Metadata metadata;
         private final List<Chunk> chunks = new ArrayList<>();
         private final ChunkCutter cutter = new ChunkCutter(this::take);
-        private int bucketsPerSection;
-        private int nextSection;
+        private @Nullable KeyedChunks keyed;
         private long written;
-        private @Nullable BucketDigests buckets;
+
+        /** The chunks of the snapshot before that no chunk has succeeded yet, by their sections. */
+        private final Map<Integer, Deque<Chunk>> earlier = new TreeMap<>();
 
         /** The last entry that a state contains; {@code pace}: what was executed since the last due snapshot. */
         public record Metadata(long term, Hash hash, Membership membership, Pace pace) {}
@@ -273,20 +274,24 @@ public final class SnapshotWriter {
         /** Does the next piece of work; returns the manifest when all is written and durable, null before. */
         @Nullable
         Manifest step() throws IOException {
-            if (bucketsPerSection == 0) {
-                bucketsPerSection = bucketsPerSection();
-                buckets = frozen.view().buckets();
-                return null;
-            }
-            int sections = BucketDigests.BUCKETS / bucketsPerSection;
-            if (nextSection < sections) {
-                long before = written;
-                while (nextSection < sections && written == before) {
-                    keyed(nextSection++);
+            KeyedChunks parts = keyed;
+            if (parts == null) {
+                keyed = KeyedChunks.of(frozen.view(), cutter);
+                // Earlier releases can open a directory as long as it holds only buckets, and they know no patches.
+                if (frozen.view() instanceof TreeState) {
+                    draft.predecessors()
+                            .forEach(chunk -> earlier.computeIfAbsent(chunk.section(), section -> new ArrayDeque<>())
+                                    .add(chunk));
                 }
                 return null;
             }
-            return finish(sections);
+            long before = written;
+            while (parts.writeNext()) {
+                if (written > before) {
+                    return null;
+                }
+            }
+            return finish(parts.summary());
         }
 
         /** Bytes of state written by all steps so far. */
@@ -303,13 +308,9 @@ public final class SnapshotWriter {
             draft.discard();
         }
 
-        private Manifest finish(int ownSection) throws IOException {
+        private Manifest finish(Manifest.Keyed summary) throws IOException {
             Frozen own = frozen.own();
-            Hash digest = own == null ? null : own(own, ownSection);
-            BucketDigests digests = buckets;
-            if (digests == null) {
-                throw new IllegalStateException("finished before it began");
-            }
+            Hash digest = own == null ? null : own(own, summary.ownSection());
             if (chunks.size() > Manifest.MAX_CHUNKS) {
                 throw new IOException(
                         "the state has " + chunks.size() + " chunks, a snapshot holds " + Manifest.MAX_CHUNKS);
@@ -321,46 +322,11 @@ public final class SnapshotWriter {
                     metadata.membership(),
                     frozen.effectiveNanos(),
                     metadata.pace(),
-                    digests,
+                    summary,
                     digest,
-                    bucketsPerSection,
                     chunks);
             draft.publish(manifest);
             return manifest;
-        }
-
-        /** A power of two that depends on the amount of state alone. */
-        private int bucketsPerSection() {
-            long[] total = {0};
-            for (int bucket = 0; bucket < BucketDigests.BUCKETS; bucket++) {
-                frozen.view().bucket(bucket, (key, value) -> {
-                    total[0] += 8 + key.length() + value.length();
-                    return true;
-                });
-            }
-            int buckets = BucketDigests.BUCKETS;
-            while (buckets > 1 && total[0] * buckets / BucketDigests.BUCKETS > SECTION_BYTES) {
-                buckets /= 2;
-            }
-            return buckets;
-        }
-
-        private void keyed(int section) throws IOException {
-            try (ChunkCutter out = cutter.section(section)) {
-                for (int i = 0; i < bucketsPerSection; i++) {
-                    frozen.view().bucket(section * bucketsPerSection + i, (key, value) -> {
-                        try {
-                            out.sized(key);
-                            out.sized(value);
-                            return true;
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
-                }
-            } catch (UncheckedIOException e) {
-                throw e.getCause();
-            }
         }
 
         private Hash own(Frozen own, int section) throws IOException {
@@ -372,7 +338,8 @@ public final class SnapshotWriter {
         }
 
         private void take(Chunk chunk, Bytes content) throws IOException {
-            draft.save(chunk, content);
+            Deque<Chunk> similar = earlier.get(chunk.section());
+            draft.save(chunk, content, similar == null ? null : similar.poll());
             chunks.add(chunk);
             written += content.length();
         }

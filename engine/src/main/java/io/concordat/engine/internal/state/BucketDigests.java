@@ -2,7 +2,7 @@ package io.concordat.engine.internal.state;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.state.TreeNode.Page;
+import io.concordat.engine.internal.state.BucketNode.Page;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +129,7 @@ public record BucketDigests(Bytes all) {
             return Bytes.wrap(sha.digest());
         }
 
-        private Digest bucketDigest(@Nullable TreeNode top) {
+        private Digest bucketDigest(@Nullable BucketNode top) {
             if (top == null) {
                 return EMPTY;
             }
@@ -145,7 +145,7 @@ public record BucketDigests(Bytes all) {
             return fresh;
         }
 
-        private void entries(@Nullable TreeNode node) {
+        private void entries(@Nullable BucketNode node) {
             if (node != null) {
                 entries(node.left);
                 sized(node.key);

@@ -1,111 +1,100 @@
 package io.concordat.engine.internal.state;
 
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.state.BucketDigests.StateDigest;
-import io.concordat.engine.internal.state.FrozenState.MergedScan;
 import io.concordat.engine.internal.state.ScopedView.ScopedState;
-import io.concordat.engine.internal.state.TreeNode.Page;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The group's canonical state: 1,024 fixed buckets of persistent trees under a Merkle root that depends on the content
- * alone, whatever the history. Confined to one thread; frozen views may go anywhere.
- */
+/** The group's keyed state under a Merkle root. Confined to one thread; frozen views may go anywhere. */
+@SuppressWarnings("ReferenceEquality") // a write that changes nothing returns the same state
 public final class MerkleState implements KeyedState {
-    private Object owner = new Object();
-    private Page[] pages = new Page[Page.WIDTH];
-    private boolean shared;
+    private FrozenState current;
+    private FrozenState marked;
+
+    /** The state when writing last ended. */
+    private FrozenState settled;
+
+    /** The keys that were written to a tree since then, and how often one was added or removed. */
+    private List<Bytes> written = new ArrayList<>();
+
+    private long resized;
     private boolean writable = true;
-    private final List<Change> changes = new ArrayList<>();
-    private boolean recording;
-    private long bytes;
     private long overwritten;
-    private int fingerprint;
 
-    /** What a bucket held before a write. */
-    private record Change(int bucket, @Nullable TreeNode before) {}
-
+    /** Empty, in the form that every log begins with. */
     public MerkleState() {
-        Arrays.setAll(pages, i -> new Page(owner));
+        this(BucketState.EMPTY);
     }
 
     /** Continues from {@code view}, whose entries it shares. */
     public MerkleState(FrozenState view) {
-        this();
-        revertTo(view);
+        current = view;
+        marked = view;
+        settled = view;
+    }
+
+    /** Changes to the form of engine revision 3, unless it has that. Takes a pass over all entries. */
+    public void becomeTree() {
+        if (current instanceof BucketState) {
+            current = TreeState.of(current);
+            marked = current;
+            settled = current;
+        }
     }
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        int bucket = StateDigest.bucket(key);
-        return TreeNode.get(pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH], key);
+        return current.get(key);
     }
 
     @Override
     public void put(Bytes key, Bytes value) {
-        int bucket = StateDigest.bucket(key);
-        TreeNode old = pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH];
-        TreeNode now = TreeNode.put(old, key, value);
-        replace(bucket, old, now);
-        if (now != old) {
-            long added = (long) TreeNode.ENTRY_OVERHEAD + key.length() + value.length();
-            overwritten += added - (TreeNode.bytes(now) - TreeNode.bytes(old));
-        }
+        replace(key, current.with(key, value), (long) FrozenState.ENTRY_OVERHEAD + key.length() + value.length());
     }
 
     @Override
     public boolean remove(Bytes key) {
-        int bucket = StateDigest.bucket(key);
-        TreeNode old = pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH];
-        TreeNode rest = TreeNode.remove(old, key);
-        replace(bucket, old, rest);
-        overwritten += TreeNode.bytes(old) - TreeNode.bytes(rest);
-        return rest != old;
+        return replace(key, current.without(key), 0);
     }
 
-    private void replace(int bucket, @Nullable TreeNode old, @Nullable TreeNode now) {
+    private boolean replace(Bytes key, FrozenState next, long added) {
         if (!writable) {
             throw new IllegalStateException("state was written outside a command: a query must not change it");
         }
-        if (old != now) {
-            if (recording) {
-                changes.add(new Change(bucket, old));
-            }
-            set(bucket, now);
+        if (next == current) {
+            return false;
         }
-    }
-
-    private void set(int bucket, @Nullable TreeNode now) {
-        if (shared) {
-            pages = pages.clone();
-            shared = false;
+        if (current instanceof TreeState before && next instanceof TreeState after) {
+            written.add(key);
+            resized += Math.abs(after.count() - before.count());
         }
-        int at = bucket / Page.WIDTH;
-        if (pages[at].owner != owner) {
-            pages[at] = pages[at].copyFor(owner);
-        }
-        TreeNode old = pages[at].buckets[bucket % Page.WIDTH];
-        bytes += TreeNode.bytes(now) - TreeNode.bytes(old);
-        fingerprint += TreeNode.fingerprint(now) - TreeNode.fingerprint(old);
-        pages[at].buckets[bucket % Page.WIDTH] = now;
-        pages[at].digest = null;
+        overwritten += added - (next.heapBytes() - current.heapBytes());
+        current = next;
+        return true;
     }
 
     @Override
     public void scan(Bytes prefix, Bytes from, Visitor visitor) {
-        MergedScan.run(pages, prefix, from, visitor);
+        current.scan(prefix, from, visitor);
+    }
+
+    @Override
+    public void scan(KeyRange range, Visitor visitor) {
+        current.scan(range, visitor);
+    }
+
+    @Override
+    public long count(KeyRange range) {
+        return current.count(range);
     }
 
     @Override
     public FrozenState freeze() {
-        shared = true;
-        owner = new Object();
-        return new FrozenState(pages);
+        return current;
     }
 
     @Override
@@ -115,12 +104,12 @@ public final class MerkleState implements KeyedState {
 
     /** Memory that all entries are estimated to take: a function of the content. */
     public long bytes() {
-        return bytes;
+        return current.heapBytes();
     }
 
     /** A checksum of the content, kept up to date by each write. It finds accidents; only the root is a proof. */
     public int fingerprint() {
-        return fingerprint;
+        return current.fingerprint();
     }
 
     /** Memory of the entries that were replaced or removed since the last call. Frozen views may still hold them. */
@@ -130,52 +119,50 @@ public final class MerkleState implements KeyedState {
         return taken;
     }
 
-    /** Records changes from here on, so that {@link #undo} can take them back; ends with {@link #writable}. */
+    /** Sets the point to which {@link #undo} goes back. */
     public void mark() {
-        recording = true;
-        changes.clear();
+        marked = current;
     }
 
     /** Takes back all changes since the last {@link #mark}. */
     public void undo() {
-        undoAfter(0);
+        current = marked;
     }
 
-    /** How many writes have changed something since the last {@link #mark}. */
-    public int writes() {
-        return changes.size();
+    /** Whether a write has changed something since the last {@link #mark}. */
+    public boolean changedSinceMark() {
+        return current != marked;
     }
 
-    /** Takes back the changes since {@link #writes} had this value. */
-    public void undoAfter(int writes) {
-        while (changes.size() > writes) {
-            Change last = changes.remove(changes.size() - 1);
-            set(last.bucket(), last.before());
-        }
-    }
-
-    /** Goes back to an earlier view of this state; returns whether anything was written since. */
+    /** Goes back to a view that was frozen since writing began; returns whether anything was written after it. */
     public boolean revertTo(FrozenState earlier) {
-        changes.clear();
-        boolean written = false;
-        for (int bucket = 0; bucket < BucketDigests.BUCKETS; bucket++) {
-            if (pages[bucket / Page.WIDTH].buckets[bucket % Page.WIDTH] != earlier.top(bucket)) {
-                set(bucket, earlier.top(bucket));
-                written = true;
-            }
-        }
-        return written;
+        boolean changed = current != earlier;
+        current = earlier;
+        return changed;
     }
 
-    /** Rehashes the buckets changed since the last root, of this state or of a frozen view of it. */
+    /** Rehashes what has changed since the last root, of this state or of a frozen view of it. */
     public Hash root() {
-        return StateDigest.root(pages);
+        return current.root();
     }
 
-    /** Between commands writing is a bug that would make replicas differ; it is caught at the first key. */
+    /**
+     * Between commands writing is a bug that would make replicas differ; it is caught at the first key.
+     *
+     * <p>When writing ends, a tree gets the shape that follows from the net changes alone. Machines may write equal
+     * values in an order that differs between replicas, as a parallel stream does, and the root must not show that.
+     */
     public void writable(boolean allowed) {
         writable = allowed;
-        recording = false;
-        changes.clear();
+        if (!allowed) {
+            if (resized > 1 && current instanceof TreeState now && settled instanceof TreeState before) {
+                written.sort(null);
+                current = now.rewrittenFrom(before, written);
+            }
+            written = new ArrayList<>();
+            resized = 0;
+            settled = current;
+        }
+        marked = current;
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.state;
 
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
@@ -22,10 +23,21 @@ class ScopedView implements View {
 
     @Override
     public void scan(Bytes prefix, Bytes from, Visitor visitor) {
-        whole.scan(
-                full(prefix),
-                full(from),
-                (key, value) -> visitor.visit(key.slice(scope.length(), key.length() - scope.length()), value));
+        whole.scan(full(prefix), full(from), unscoped(visitor));
+    }
+
+    @Override
+    public void scan(KeyRange range, Visitor visitor) {
+        whole.scan(range.under(scope), unscoped(visitor));
+    }
+
+    @Override
+    public long count(KeyRange range) {
+        return whole.count(range.under(scope));
+    }
+
+    private Visitor unscoped(Visitor visitor) {
+        return (key, value) -> visitor.visit(key.slice(scope.length(), key.length() - scope.length()), value);
     }
 
     final Bytes full(Bytes key) {

@@ -1,182 +1,173 @@
 package io.concordat.engine.internal.state;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.state.BucketDigests.Digest;
-import io.concordat.runtime.HostRuntime.SeededRandom;
-import java.util.zip.CRC32C;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent AVL tree. Its depth is bounded whatever the keys, because clients choose them: a treap with priorities
- * from a public hash could be driven to a depth that overflows the stack of every replica at once.
- *
- * <p>Immutable but for the cached digest, which is a function of the content (benign race).
+ * A node of a copy-on-write B+tree. Its depth is bounded whatever keys clients choose. The state hash covers the shape,
+ * so the widths and the way of splitting and joining are part of the format. Immutable but for the cached hash.
  */
+@SuppressWarnings("ReferenceEquality") // a node that is returned as it was says that nothing has changed
 final class TreeNode {
-    /** Of the node, two {@link Bytes} and two arrays. */
-    static final int ENTRY_OVERHEAD = 160;
+    static final int MAX_WIDTH = 16;
 
-    final Bytes key;
-    final Bytes value;
-    final @Nullable TreeNode left;
-    final @Nullable TreeNode right;
-    private final int height;
+    /** A node that a removal leaves narrower is joined with its neighbour. */
+    private static final int MIN_WIDTH = 5;
 
-    /** Memory that this subtree is estimated to take; equal contents give equal sums. */
-    private final long bytes;
+    static final TreeNode EMPTY = leaf(new Object[0]);
 
-    /** The sum of the checksums of this subtree's entries, so independent of its shape. */
-    private final int fingerprint;
+    /** See {@link Entries}. In a branch: the first entry below each child. */
+    final Object[] entries;
 
-    /** The digest of the subtree as a bucket, known only where it once was a bucket's top. */
+    /** Null in a leaf. */
+    final TreeNode @Nullable [] children;
+
+    /** Of all entries below. */
+    final long count;
+
+    volatile byte @Nullable [] hash;
+
+    private TreeNode(Object[] entries, TreeNode @Nullable [] children, long count) {
+        this.entries = entries;
+        this.children = children;
+        this.count = count;
+    }
+
+    static TreeNode leaf(Object[] entries) {
+        return new TreeNode(entries, null, entries.length);
+    }
+
+    static TreeNode branch(TreeNode... children) {
+        Object[] firsts = new Object[children.length];
+        long count = 0;
+        for (int i = 0; i < children.length; i++) {
+            firsts[i] = children[i].entries[0];
+            count += children[i].count;
+        }
+        return new TreeNode(firsts, children, count);
+    }
+
+    /** The position of the last entry whose key is not above {@code key}; -1 if there is none. */
+    int floor(Bytes key) {
+        int low = 0;
+        int high = entries.length - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            if (Entries.compare(entries[middle], key) <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return high;
+    }
+
+    private boolean holds(int position, Bytes key) {
+        return position >= 0 && Entries.compare(entries[position], key) == 0;
+    }
+
     @Nullable
-    Digest digest;
-
-    private TreeNode(Bytes key, Bytes value, int checksum, @Nullable TreeNode left, @Nullable TreeNode right) {
-        this.key = key;
-        this.value = value;
-        this.left = left;
-        this.right = right;
-        this.height = 1 + Math.max(height(left), height(right));
-        this.bytes = ENTRY_OVERHEAD + key.length() + value.length() + bytes(left) + bytes(right);
-        this.fingerprint = checksum + fingerprint(left) + fingerprint(right);
+    Object find(Bytes key) {
+        TreeNode at = this;
+        while (at.children != null) {
+            at = at.children[Math.max(0, at.floor(key))];
+        }
+        int position = at.floor(key);
+        return at.holds(position, key) ? at.entries[position] : null;
     }
 
-    /** Members compare it, so it must not change. A CRC is linear: unmixed, swapped values could cancel out. */
-    private static int checksum(Bytes key, Bytes value) {
-        CRC32C crc = new CRC32C();
-        crc.update(key.backingArray(), key.backingOffset(), key.length());
-        crc.update(value.backingArray(), value.backingOffset(), value.length());
-        return (int) SeededRandom.mix(((long) key.length() << 32) | crc.getValue());
+    /** The position of the first entry whose key is not below {@code key}; the width if there is none. */
+    int ceiling(Bytes key) {
+        int position = floor(key);
+        return holds(position, key) ? position : position + 1;
     }
 
-    static int fingerprint(@Nullable TreeNode node) {
-        return node == null ? 0 : node.fingerprint;
+    /** How many keys are below {@code key}. */
+    long rank(Bytes key) {
+        if (children == null) {
+            return ceiling(key);
+        }
+        int position = Math.max(0, floor(key));
+        long below = children[position].rank(key);
+        for (int i = 0; i < position; i++) {
+            below += children[i].count;
+        }
+        return below;
     }
 
-    static @Nullable Bytes get(@Nullable TreeNode top, Bytes key) {
-        TreeNode at = top;
-        while (at != null) {
-            int order = key.compareTo(at.key);
-            if (order == 0) {
-                return at.value;
+    /** For the top of a tree: the tree with {@code entry} under {@code key}, or without the key for null. */
+    TreeNode set(Bytes key, @Nullable Object entry) {
+        TreeNode top = changed(key, entry);
+        if (top.entries.length > MAX_WIDTH) {
+            return branch(top.fitted());
+        }
+        while (top.children != null && top.children.length == 1) {
+            top = top.children[0];
+        }
+        return top;
+    }
+
+    /** The result may be too wide or too narrow; its parent mends that. */
+    private TreeNode changed(Bytes key, @Nullable Object entry) {
+        int position = floor(key);
+        if (children == null) {
+            if (entry == null) {
+                return holds(position, key) ? leaf(splice(entries, position, 1)) : this;
             }
-            at = order < 0 ? at.left : at.right;
+            return leaf(
+                    holds(position, key)
+                            ? splice(entries, position, 1, entry)
+                            : splice(entries, position + 1, 0, entry));
         }
-        return null;
+        position = Math.max(0, position);
+        TreeNode old = children[position];
+        TreeNode now = old.changed(key, entry);
+        int width = now.entries.length;
+        if (now == old) {
+            return this;
+        } else if (width == 0) {
+            return children.length == 1 ? EMPTY : branch(splice(children, position, 1));
+        } else if (width > MAX_WIDTH) {
+            return branch(splice(children, position, 1, now.fitted()));
+        } else if (width < MIN_WIDTH && width < old.entries.length && children.length > 1) {
+            TreeNode joined = position == 0 ? now.join(children[1]) : children[position - 1].join(now);
+            return branch(splice(children, Math.max(0, position - 1), 2, joined.fitted()));
+        }
+        // The other children are not read: most of them are in no cache.
+        Object first = now.entries[0];
+        TreeNode[] replaced = children.clone();
+        replaced[position] = now;
+        return new TreeNode(
+                first == entries[position] ? entries : splice(entries, position, 1, first),
+                replaced,
+                count - old.count + now.count);
     }
 
-    /** The same object when nothing changes, so that digests survive. */
-    static TreeNode put(@Nullable TreeNode at, Bytes key, Bytes value) {
-        if (at == null) {
-            return new TreeNode(key.compact(), value.compact(), checksum(key, value), null, null);
-        }
-        int order = key.compareTo(at.key);
-        if (order == 0) {
-            return at.value.equals(value)
-                    ? at
-                    : new TreeNode(at.key, value.compact(), checksum(key, value), at.left, at.right);
-        }
-        if (order < 0) {
-            TreeNode left = put(at.left, key, value);
-            return left == at.left ? at : balanced(at, left, at.right);
-        }
-        TreeNode right = put(at.right, key, value);
-        return right == at.right ? at : balanced(at, at.left, right);
+    private TreeNode join(TreeNode right) {
+        return children == null || right.children == null
+                ? leaf(splice(entries, entries.length, 0, right.entries))
+                : branch(splice(children, children.length, 0, right.children));
     }
 
-    /** The same object when the key is absent. */
-    static @Nullable TreeNode remove(@Nullable TreeNode at, Bytes key) {
-        if (at == null) {
-            return null;
-        }
-        int order = key.compareTo(at.key);
-        if (order < 0) {
-            TreeNode left = remove(at.left, key);
-            return left == at.left ? at : balanced(at, left, at.right);
-        }
-        if (order > 0) {
-            TreeNode right = remove(at.right, key);
-            return right == at.right ? at : balanced(at, at.left, right);
-        }
-        if (at.left == null) {
-            return at.right;
-        }
-        if (at.right == null) {
-            return at.left;
-        }
-        TreeNode next = first(at.right);
-        return balanced(next, at.left, remove(at.right, next.key));
+    /** This node, or its halves if it is too wide. */
+    private TreeNode[] fitted() {
+        int width = entries.length;
+        return width <= MAX_WIDTH ? new TreeNode[] {this} : new TreeNode[] {part(0, width / 2), part(width / 2, width)};
     }
 
-    private static TreeNode first(TreeNode top) {
-        TreeNode at = top;
-        while (at.left != null) {
-            at = at.left;
-        }
-        return at;
+    private TreeNode part(int from, int to) {
+        return children == null
+                ? leaf(Arrays.copyOfRange(entries, from, to))
+                : branch(Arrays.copyOfRange(children, from, to));
     }
 
-    private static TreeNode balanced(TreeNode entry, @Nullable TreeNode left, @Nullable TreeNode right) {
-        int lean = height(left) - height(right);
-        if (lean > 1 && left != null) {
-            TreeNode inner = left.right;
-            if (inner == null || height(left.left) >= height(inner)) {
-                return of(left, left.left, of(entry, inner, right));
-            }
-            return of(inner, of(left, left.left, inner.left), of(entry, inner.right, right));
-        }
-        if (lean < -1 && right != null) {
-            TreeNode inner = right.left;
-            if (inner == null || height(right.right) >= height(inner)) {
-                return of(right, of(entry, left, inner), right.right);
-            }
-            return of(inner, of(entry, left, inner.left), of(right, inner.right, right.right));
-        }
-        return of(entry, left, right);
-    }
-
-    private static TreeNode of(TreeNode entry, @Nullable TreeNode left, @Nullable TreeNode right) {
-        int checksum = entry.fingerprint - fingerprint(entry.left) - fingerprint(entry.right);
-        return new TreeNode(entry.key, entry.value, checksum, left, right);
-    }
-
-    static long bytes(@Nullable TreeNode node) {
-        return node == null ? 0 : node.bytes;
-    }
-
-    static int height(@Nullable TreeNode node) {
-        return node == null ? 0 : node.height;
-    }
-
-    /**
-     * The middle level: 32 buckets. Written only by the state that owns it; once frozen, not at all (but for the cached
-     * digest).
-     */
-    static final class Page {
-        static final int WIDTH = 32;
-
-        final @Nullable TreeNode[] buckets;
-
-        /**
-         * Compared by identity with the writer's current token: any other means that a frozen view shares this page.
-         */
-        final Object owner;
-
-        @Nullable
-        Digest digest;
-
-        Page(Object owner) {
-            this(owner, new TreeNode[WIDTH]);
-        }
-
-        private Page(Object owner, @Nullable TreeNode[] buckets) {
-            this.owner = owner;
-            this.buckets = buckets;
-        }
-
-        Page copyFor(Object newOwner) {
-            return new Page(newOwner, buckets.clone());
-        }
+    @SafeVarargs
+    @SuppressWarnings("varargs") // the array is only read
+    private static <T> T[] splice(T[] old, int at, int removed, T... added) {
+        T[] now = Arrays.copyOf(old, old.length - removed + added.length);
+        System.arraycopy(added, 0, now, at, added.length);
+        System.arraycopy(old, at + removed, now, at + added.length, old.length - at - removed);
+        return now;
     }
 }

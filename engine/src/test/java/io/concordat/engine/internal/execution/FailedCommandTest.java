@@ -17,6 +17,7 @@ import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +107,62 @@ class FailedCommandTest {
         GroupMachine other = replica();
         assertThat(other.apply(batch)).isEqualTo(applied);
         assertThat(other.freeze().root()).isEqualTo(replica.freeze().root());
+    }
+
+    /** Keeps an index that is costly to build, and takes back what a command has added to it. */
+    private static final class Undoing implements StateMachine {
+        private final TreeSet<String> index = new TreeSet<>();
+        private KeyedState state;
+        private String last = "";
+        private int opened;
+
+        @Override
+        public void open(KeyedState own) {
+            state = own;
+            opened++;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            last = command.bytes().toUtf8();
+            index.add(last);
+            state.put(command.bytes(), Bytes.wrap(new byte[last.equals("large") ? 2 << 20 : 0]));
+            if (last.startsWith("throw")) {
+                throw new IllegalArgumentException("planned");
+            }
+            return Bytes.utf8(String.join("+", index));
+        }
+
+        @Override
+        public boolean rolledBack() {
+            assertThat(state.get(Bytes.utf8(last))).isNull();
+            index.remove(last);
+            if (last.equals("throw twice")) {
+                throw new IllegalArgumentException("planned");
+            }
+            return true;
+        }
+
+        @Override
+        public Bytes query(Query query) {
+            return Bytes.EMPTY;
+        }
+    }
+
+    @Test
+    void aMachineThatUndoesItsFieldsIsNotOpenedAgainAfterAFailedOrRefusedCommand() {
+        Undoing undoing = new Undoing();
+        Settings small = Settings.of(Map.of("limits.state-bytes", "1MiB"));
+        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, small, () -> undoing);
+        machine.apply(GENESIS);
+
+        Applied applied = machine.apply(log.entry(1, client.open(TTL), client.commands(1, "a", "throw", "large", "b")));
+
+        assertThat(TestGroup.describe(applied.results().get(1))).isEqualTo("a FAILED STATE_FULL a+b");
+        assertThat(undoing.opened).isEqualTo(1);
+
+        machine.apply(log.entry(2, client.commands(5, "throw twice")));
+        assertThat(undoing.opened).isEqualTo(2);
     }
 
     @Test

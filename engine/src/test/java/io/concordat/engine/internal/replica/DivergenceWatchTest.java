@@ -125,7 +125,9 @@ class DivergenceWatchTest {
             state.mark();
             state.put(Bytes.utf8("k" + random.nextInt(20_000)), Bytes.utf8("v" + i));
             state.remove(Bytes.utf8("k" + random.nextInt(20_000)));
-            state.undoAfter(random.nextInt(5));
+            if (random.nextInt(5) == 0) {
+                state.undo();
+            }
         }
         MerkleState copy = new MerkleState();
         state.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {

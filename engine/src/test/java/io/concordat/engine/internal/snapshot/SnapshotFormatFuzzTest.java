@@ -54,15 +54,17 @@ class SnapshotFormatFuzzTest {
 
     @Test
     void manifests() throws Exception {
-        Manifest manifest = States.write(SnapshotStore.open(new InMemoryFolder()), 9, States.of(1, 500, 100));
-        assertThat(Manifest.decode(manifest.encode())).isEqualTo(manifest);
-        survives(manifest.encode(), Manifest::decode);
+        for (MerkleState state : List.of(States.of(1, 500, 100), States.inBuckets(1, 500, 100))) {
+            Manifest manifest = States.write(SnapshotStore.open(new InMemoryFolder()), 9, state);
+            assertThat(Manifest.decode(manifest.encode())).isEqualTo(manifest);
+            survives(manifest.encode(), Manifest::decode);
+        }
     }
 
     @Test
     void sections() throws Exception {
         InMemoryFolder folder = new InMemoryFolder();
-        Manifest manifest = States.write(SnapshotStore.open(folder), 9, States.of(1, 20, 20));
+        Manifest manifest = States.write(SnapshotStore.open(folder), 9, States.inBuckets(1, 20, 20));
         Bytes section = folder.read(manifest.chunks().get(0).file(), Chunk.MAX);
         survives(section, input -> LoadedSnapshot.putEntries(input, new MerkleState()));
     }

@@ -68,8 +68,12 @@ class SnapshotStoreTest {
 
     @Test
     void anEmptyStateHasASnapshotToo() throws Exception {
-        States.write(SnapshotStore.open(folder), 1, new MerkleState());
-        assertThat(Objects.requireNonNull(States.newest(folder)).state().root()).isEqualTo(new MerkleState().root());
+        long index = 0;
+        for (MerkleState empty : List.of(States.inBuckets(0, 0, 0), States.of(0, 0, 0))) {
+            States.write(SnapshotStore.open(folder), ++index, empty);
+            assertThat(Objects.requireNonNull(States.newest(folder)).state().root())
+                    .isEqualTo(empty.root());
+        }
     }
 
     @Test
@@ -86,8 +90,8 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void equalStatesWithDifferentPastsHaveEqualManifests() throws Exception {
-        MerkleState one = States.of(4, 3_000, 300);
+    void equalStatesInBucketsWithDifferentPastsHaveEqualManifests() throws Exception {
+        MerkleState one = States.inBuckets(4, 3_000, 300);
         MerkleState other = new MerkleState();
         other.put(Bytes.utf8("gone"), Bytes.EMPTY);
         one.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {

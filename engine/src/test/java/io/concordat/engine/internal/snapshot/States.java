@@ -24,6 +24,12 @@ final class States {
     private States() {}
 
     static MerkleState of(long seed, int entries, int valueBytes) {
+        MerkleState state = inBuckets(seed, entries, valueBytes);
+        state.becomeTree();
+        return state;
+    }
+
+    static MerkleState inBuckets(long seed, int entries, int valueBytes) {
         SeededRandom random = new SeededRandom(seed);
         MerkleState state = new MerkleState();
         for (int i = 0; i < entries; i++) {

@@ -222,15 +222,15 @@ class MerkleStateTest {
 
     @Test
     void depthStaysLogarithmicForKeysInOrder() {
-        TreeNode top = null;
+        BucketNode top = null;
         for (int i = 0; i < 10_000; i++) {
-            top = TreeNode.put(top, Bytes.wrap(new byte[] {(byte) (i >> 8), (byte) i}), Bytes.EMPTY);
+            top = BucketNode.put(top, Bytes.wrap(new byte[] {(byte) (i >> 8), (byte) i}), Bytes.EMPTY);
         }
-        assertThat(TreeNode.height(top)).isLessThanOrEqualTo(19);
+        assertThat(BucketNode.height(top)).isLessThanOrEqualTo(19);
         for (int i = 0; i < 9_000; i++) {
-            top = TreeNode.remove(top, Bytes.wrap(new byte[] {(byte) (i >> 8), (byte) i}));
+            top = BucketNode.remove(top, Bytes.wrap(new byte[] {(byte) (i >> 8), (byte) i}));
         }
-        assertThat(TreeNode.height(top)).isLessThanOrEqualTo(14);
+        assertThat(BucketNode.height(top)).isLessThanOrEqualTo(14);
     }
 
     @Test

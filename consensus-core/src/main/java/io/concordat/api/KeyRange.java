@@ -1,0 +1,148 @@
+package io.concordat.api;
+
+import io.concordat.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which keys to read, in which order, and how many at most. Keys are ordered as unsigned bytes; texts stand for their
+ * UTF-8 bytes. Each bound narrows the range. Immutable.
+ *
+ * <pre>{@code KeyRange.prefix("order/").after(lastSeen).limit(100)}</pre>
+ */
+public final class KeyRange {
+    private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null, Long.MAX_VALUE, false);
+    private static final Bytes ZERO = Bytes.wrap(new byte[1]);
+
+    private final Bytes start;
+    private final @Nullable Bytes end;
+    private final long limit;
+    private final boolean reversed;
+
+    private KeyRange(Bytes start, @Nullable Bytes end, long limit, boolean reversed) {
+        this.start = start;
+        this.end = end;
+        this.limit = limit;
+        this.reversed = reversed;
+    }
+
+    public static KeyRange all() {
+        return ALL;
+    }
+
+    /** The keys that begin with {@code prefix}. */
+    public static KeyRange prefix(Bytes prefix) {
+        return new KeyRange(prefix, above(prefix), Long.MAX_VALUE, false);
+    }
+
+    public static KeyRange prefix(String prefix) {
+        return prefix(Bytes.utf8(prefix));
+    }
+
+    /** The least key above all that begin with {@code prefix}; null if there is none. */
+    private static @Nullable Bytes above(Bytes prefix) {
+        int length = prefix.length();
+        while (length > 0 && prefix.get(length - 1) == (byte) 0xff) {
+            length--;
+        }
+        if (length == 0) {
+            return null;
+        }
+        byte[] next = prefix.slice(0, length).toArray();
+        next[length - 1]++;
+        return Bytes.wrap(next);
+    }
+
+    /** Without the keys below {@code key}. */
+    public KeyRange from(Bytes key) {
+        return key.compareTo(start) > 0 ? new KeyRange(key, end, limit, reversed) : this;
+    }
+
+    public KeyRange from(String key) {
+        return from(Bytes.utf8(key));
+    }
+
+    /** Without {@code key} and those below it. */
+    public KeyRange after(Bytes key) {
+        return from(Bytes.concat(key, ZERO));
+    }
+
+    public KeyRange after(String key) {
+        return after(Bytes.utf8(key));
+    }
+
+    /** Without {@code key} and those above it. */
+    public KeyRange before(Bytes key) {
+        return isBelowEnd(key) ? new KeyRange(start, key, limit, reversed) : this;
+    }
+
+    public KeyRange before(String key) {
+        return before(Bytes.utf8(key));
+    }
+
+    /** Without the keys above {@code key}. */
+    public KeyRange through(Bytes key) {
+        return before(Bytes.concat(key, ZERO));
+    }
+
+    public KeyRange through(String key) {
+        return through(Bytes.utf8(key));
+    }
+
+    /** Only the first {@code most} keys, in the order of reading. */
+    public KeyRange limit(long most) {
+        if (most < 0) {
+            throw new IllegalArgumentException("a limit cannot be negative: " + most);
+        }
+        return new KeyRange(start, end, Math.min(limit, most), reversed);
+    }
+
+    /** The same bounds, read in the opposite order. */
+    public KeyRange reversed() {
+        return new KeyRange(start, end, limit, !reversed);
+    }
+
+    /** The same range of the keys that have {@code prefix} in front. */
+    public KeyRange under(Bytes prefix) {
+        return new KeyRange(
+                Bytes.concat(prefix, start), end == null ? above(prefix) : Bytes.concat(prefix, end), limit, reversed);
+    }
+
+    /** The least key that may belong to the range. */
+    public Bytes start() {
+        return start;
+    }
+
+    /** The least key above the range; null if it has no upper bound. */
+    public @Nullable Bytes end() {
+        return end;
+    }
+
+    /** {@link Long#MAX_VALUE} for none. */
+    public long limit() {
+        return limit;
+    }
+
+    /** Whether the greatest key comes first. */
+    public boolean isReversed() {
+        return reversed;
+    }
+
+    boolean isBelowEnd(Bytes key) {
+        return end == null || key.compareTo(end) < 0;
+    }
+
+    /** What all keys of the range begin with, as far as the bounds show it. */
+    Bytes commonPrefix() {
+        int length = 0;
+        while (end != null && length < Math.min(start.length(), end.length()) && start.get(length) == end.get(length)) {
+            length++;
+        }
+        return start.slice(0, length);
+    }
+
+    @Override
+    public String toString() {
+        return "[" + start + ", " + (end == null ? "" : end) + ")" + (reversed ? " reversed" : "")
+                + (limit == Long.MAX_VALUE ? "" : " limit " + limit);
+    }
+}

@@ -1,0 +1,59 @@
+package io.concordat.engine.internal.snapshot;
+
+import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.snapshot.SnapshotWriter.ChunkCutter;
+import io.concordat.engine.internal.state.BucketDigests;
+import io.concordat.engine.internal.state.BucketState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** The keyed state of {@code concordat/snapshot/1}: sections of neighbouring buckets. */
+final class BucketChunks implements KeyedChunks {
+    /** How much a section holds on average, so that most fit one chunk. */
+    private static final int SECTION_BYTES = Chunk.MAX / 2;
+
+    private final BucketState state;
+    private final ChunkCutter cutter;
+    private final Manifest.Buckets summary;
+    private int next;
+
+    BucketChunks(BucketState state, ChunkCutter cutter) {
+        this.state = state;
+        this.cutter = cutter;
+        long bytes = state.bytes();
+        int perSection = BucketDigests.BUCKETS;
+        while (perSection > 1 && bytes * perSection / BucketDigests.BUCKETS > SECTION_BYTES) {
+            perSection /= 2;
+        }
+        this.summary = new Manifest.Buckets(state.buckets(), perSection);
+    }
+
+    @Override
+    public boolean writeNext() throws IOException {
+        if (next == summary.sections()) {
+            return false;
+        }
+        int section = next++;
+        try (ChunkCutter out = cutter.section(section)) {
+            for (int i = 0; i < summary.perSection(); i++) {
+                state.bucket(section * summary.perSection() + i, (key, value) -> {
+                    try {
+                        out.sized(key);
+                        out.sized(value);
+                        return true;
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return true;
+    }
+
+    @Override
+    public Manifest.Keyed summary() {
+        return summary;
+    }
+}

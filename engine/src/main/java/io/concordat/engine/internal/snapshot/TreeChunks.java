@@ -1,0 +1,66 @@
+package io.concordat.engine.internal.snapshot;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.snapshot.SnapshotWriter.ChunkCutter;
+import io.concordat.engine.internal.state.TreeRecords;
+import io.concordat.engine.internal.state.TreeState;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.HostRuntime.SeededRandom;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * The keyed state of {@code concordat/snapshot/2}: the records of the tree, in sections. Hashes of keys decide where a
+ * section begins, so an added or removed entry moves no later boundary. A section is numbered by the hash of its first
+ * key: the next snapshot finds it by that.
+ */
+final class TreeChunks implements KeyedChunks {
+    /** Beyond its least size, a section continues for so many bytes on average. */
+    private static final int MEAN_REST = Chunk.MAX / 4;
+
+    private final TreeRecords records;
+    private final ChunkCutter cutter;
+    private final Manifest.Tree summary;
+    private final ByteBuffer header = ByteBuffer.allocate(TreeRecords.HEADER);
+
+    TreeChunks(TreeState tree, ChunkCutter cutter) {
+        this.records = new TreeRecords(tree);
+        this.cutter = cutter;
+        this.summary = new Manifest.Tree(tree.root());
+    }
+
+    @Override
+    public boolean writeNext() throws IOException {
+        if (records.isOver()) {
+            return false;
+        }
+        try (ChunkCutter out = cutter.section((int) (hash(records.key()) >>> 33))) {
+            for (long filled = 0; !records.isOver(); records.advance()) {
+                Bytes key = records.key();
+                Bytes value = records.value();
+                long size = (long) TreeRecords.HEADER + key.length() + value.length();
+                if (filled >= SnapshotId.LEAST_SECTION_BYTES
+                        && (filled + size > Chunk.MAX || (hash(key) & (MEAN_REST - 1)) < size)) {
+                    break;
+                }
+                records.header(header);
+                out.write(header.array());
+                out.write(key.backingArray(), key.backingOffset(), key.length());
+                out.write(value.backingArray(), value.backingOffset(), value.length());
+                filled += size;
+            }
+        }
+        return true;
+    }
+
+    private static long hash(Bytes key) {
+        return SeededRandom.mix(RecordFormat.crc(key));
+    }
+
+    @Override
+    public Manifest.Keyed summary() {
+        return summary;
+    }
+}

@@ -1,0 +1,70 @@
+package io.concordat.engine.internal.state;
+
+import io.concordat.bytes.Bytes;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a {@link TreeNode}. A small one is a single array: the length of the key in one byte, the key, the
+ * value. A wrapper around it would take a sixth more heap. Any other is an {@link Apart}.
+ */
+final class Entries {
+    /** The most bytes of key and value that a leaf's hash covers directly. Part of the format. */
+    static final int SMALL = 254;
+
+    private Entries() {}
+
+    /** Key and value in arrays of their own, which callers may share. */
+    static final class Apart {
+        final byte[] key;
+        final byte[] value;
+
+        /** Of a large entry, so that a write beside it does not hash it again. */
+        volatile byte @Nullable [] hash;
+
+        Apart(Bytes key, Bytes value) {
+            this.key = key.compact().backingArray();
+            this.value = value.compact().backingArray();
+        }
+    }
+
+    static boolean isSmall(long keyLength, long valueLength) {
+        return keyLength + valueLength <= SMALL;
+    }
+
+    static Object of(Bytes key, Bytes value) {
+        if (!isSmall(key.length(), value.length())) {
+            return new Apart(key, value);
+        }
+        byte[] packed = new byte[1 + key.length() + value.length()];
+        packed[0] = (byte) key.length();
+        key.copyTo(packed, 1);
+        value.copyTo(packed, 1 + key.length());
+        return packed;
+    }
+
+    static Bytes key(Object entry) {
+        return entry instanceof byte[] packed
+                ? Bytes.wrap(packed, 1, packed[0] & 0xff)
+                : Bytes.wrap(((Apart) entry).key);
+    }
+
+    static Bytes value(Object entry) {
+        if (entry instanceof byte[] packed) {
+            int at = 1 + (packed[0] & 0xff);
+            return Bytes.wrap(packed, at, packed.length - at);
+        }
+        return Bytes.wrap(((Apart) entry).value);
+    }
+
+    /** Orders the key of {@code entry} against {@code key}. */
+    static int compare(Object entry, Bytes key) {
+        int from = key.backingOffset();
+        int to = from + key.length();
+        if (entry instanceof byte[] packed) {
+            return Arrays.compareUnsigned(packed, 1, 1 + (packed[0] & 0xff), key.backingArray(), from, to);
+        }
+        byte[] own = ((Apart) entry).key;
+        return Arrays.compareUnsigned(own, 0, own.length, key.backingArray(), from, to);
+    }
+}

@@ -1,0 +1,93 @@
+package io.concordat.engine.internal.state;
+
+import io.concordat.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds a tree from its entries in order. Level 0 is that of the leaves. Not thread-safe. */
+final class TreeBuilder {
+    /** Of the nodes of a tree that is built from sorted entries alone. Part of the format. */
+    private static final int FILL = 12;
+
+    private static final Object FORGOTTEN = new byte[1];
+
+    private final boolean keeps;
+    private final TreeDigest digest = new TreeDigest();
+    private final List<Object> leaf = new ArrayList<>();
+
+    /** The children of the unfinished node of each level from 1 on. */
+    private final List<List<TreeNode>> branches = new ArrayList<>();
+
+    private long count;
+    private long payload;
+    private int fingerprint;
+
+    /** @param keeps false to keep only the hashes of finished nodes: then only the root of the result has a meaning */
+    TreeBuilder(boolean keeps) {
+        this.keeps = keeps;
+    }
+
+    /** Adds an entry in the regular shape. */
+    void append(Object entry) {
+        int ended = 0;
+        for (long rest = count; rest > 0 && rest % FILL == 0; rest /= FILL) {
+            ended++;
+        }
+        add(ended, entry);
+    }
+
+    /** Whether {@link #add} would give a tree that writes can give too. */
+    boolean fits(int ended) {
+        if (count == 0) {
+            return ended == 0;
+        }
+        // The entry begins one more child of the lowest node that continues.
+        int width = ended == 0
+                ? leaf.size()
+                : ended > branches.size() ? 1 : branches.get(ended - 1).size() + 1;
+        return width < TreeNode.MAX_WIDTH;
+    }
+
+    /** @param ended how many nodes end before the entry, from the leaf upwards */
+    void add(int ended, Object entry) {
+        for (int level = 0; level < ended; level++) {
+            end(level);
+        }
+        leaf.add(entry);
+        count++;
+        if (keeps) {
+            Bytes key = Entries.key(entry);
+            Bytes value = Entries.value(entry);
+            payload += (long) key.length() + value.length();
+            fingerprint += FrozenState.checksum(key, value);
+        }
+    }
+
+    private void end(int level) {
+        TreeNode node = take(level);
+        if (!keeps) {
+            byte[] hash = digest.of(node);
+            node = TreeNode.leaf(new Object[] {FORGOTTEN});
+            node.hash = hash;
+        }
+        if (level == branches.size()) {
+            branches.add(new ArrayList<>());
+        }
+        branches.get(level).add(node);
+    }
+
+    private TreeNode take(int level) {
+        List<?> parts = level == 0 ? leaf : branches.get(level - 1);
+        TreeNode node = level == 0 ? TreeNode.leaf(parts.toArray()) : TreeNode.branch(parts.toArray(new TreeNode[0]));
+        parts.clear();
+        return node;
+    }
+
+    TreeState finish() {
+        int top = branches.size();
+        for (int level = 0; level < top; level++) {
+            end(level);
+        }
+        return new TreeState(take(top), payload, fingerprint);
+    }
+}

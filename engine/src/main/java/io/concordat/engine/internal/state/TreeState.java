@@ -1,0 +1,169 @@
+package io.concordat.engine.internal.state;
+
+import io.concordat.api.KeyRange;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The state as one ordered tree with a hash in each node. Its root depends on the content and on the shape. */
+public final class TreeState extends FrozenState {
+    public static final TreeState EMPTY = new TreeState(TreeNode.EMPTY, 0, 0);
+
+    final TreeNode top;
+
+    /** Of all keys and values. */
+    private final long payload;
+
+    private final int fingerprint;
+
+    TreeState(TreeNode top, long payload, int fingerprint) {
+        this.top = top;
+        this.payload = payload;
+        this.fingerprint = fingerprint;
+    }
+
+    /** The shape depends on the content alone. Keys and values are shared, because both states are in the heap. */
+    static TreeState of(FrozenState buckets) {
+        TreeBuilder builder = new TreeBuilder(true);
+        buckets.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {
+            builder.append(new Entries.Apart(key, value));
+            return true;
+        });
+        return builder.finish();
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        Object entry = top.find(key);
+        return entry == null ? null : Entries.value(entry);
+    }
+
+    @Override
+    public void scan(Bytes prefix, Bytes from, Visitor visitor) {
+        scan(KeyRange.prefix(prefix).from(from), visitor);
+    }
+
+    @Override
+    public void scan(KeyRange range, Visitor visitor) {
+        if (range.limit() > 0) {
+            Scan scan = new Scan(range, visitor);
+            boolean unused = range.isReversed() ? scan.down(top, range.end()) : scan.up(top, range.start());
+        }
+    }
+
+    @Override
+    public long count(KeyRange range) {
+        Bytes end = range.end();
+        long between = (end == null ? top.count : top.rank(end)) - top.rank(range.start());
+        return Math.min(range.limit(), Math.max(0, between));
+    }
+
+    /** Of all entries. */
+    public long count() {
+        return top.count;
+    }
+
+    @Override
+    public Hash root() {
+        return new TreeDigest().root(top);
+    }
+
+    @Override
+    public long bytes() {
+        return payload + top.count * TreeRecords.HEADER;
+    }
+
+    @Override
+    public long heapBytes() {
+        return payload + top.count * ENTRY_OVERHEAD;
+    }
+
+    @Override
+    int fingerprint() {
+        return fingerprint;
+    }
+
+    @Override
+    TreeState with(Bytes key, Bytes value) {
+        Bytes old = get(key);
+        if (value.equals(old)) {
+            return this;
+        }
+        return new TreeState(
+                top.set(key, Entries.of(key, value)),
+                payload + value.length() + (old == null ? key.length() : -old.length()),
+                fingerprint + checksum(key, value) - (old == null ? 0 : checksum(key, old)));
+    }
+
+    @Override
+    TreeState without(Bytes key) {
+        Bytes old = get(key);
+        return old == null
+                ? this
+                : new TreeState(
+                        top.set(key, null), payload - key.length() - old.length(), fingerprint - checksum(key, old));
+    }
+
+    /**
+     * This content in the shape that {@code before} gets when the differences are written to it in the order of their
+     * keys.
+     *
+     * @param written in order; has at least all keys that differ
+     */
+    TreeState rewrittenFrom(TreeState before, List<Bytes> written) {
+        TreeNode shaped = before.top;
+        Bytes last = null;
+        for (Bytes key : written) {
+            if (!key.equals(last)) {
+                shaped = shaped.set(key, top.find(key));
+            }
+            last = key;
+        }
+        return new TreeState(shaped, payload, fingerprint);
+    }
+
+    /** Its methods return whether the scan continues. A bound is null in the subtrees that it does not cut. */
+    private static final class Scan {
+        private final KeyRange range;
+        private final Visitor visitor;
+        private long left;
+
+        Scan(KeyRange range, Visitor visitor) {
+            this.range = range;
+            this.visitor = visitor;
+            this.left = range.limit();
+        }
+
+        boolean up(TreeNode node, @Nullable Bytes start) {
+            Bytes end = range.end();
+            int first =
+                    start == null ? 0 : node.children == null ? node.ceiling(start) : Math.max(0, node.floor(start));
+            for (int i = first; i < node.entries.length; i++) {
+                Object entry = node.entries[i];
+                if ((end != null && Entries.compare(entry, end) >= 0)
+                        || !(node.children == null ? visit(entry) : up(node.children[i], i == first ? start : null))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        boolean down(TreeNode node, @Nullable Bytes end) {
+            int last = (end == null ? node.entries.length : node.ceiling(end)) - 1;
+            for (int i = last; i >= 0; i--) {
+                boolean continues = node.children == null
+                        ? Entries.compare(node.entries[i], range.start()) >= 0 && visit(node.entries[i])
+                        : down(node.children[i], i == last ? end : null);
+                if (!continues) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private boolean visit(Object entry) {
+            return visitor.visit(Entries.key(entry), Entries.value(entry)) && --left > 0;
+        }
+    }
+}
