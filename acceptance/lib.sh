@@ -107,6 +107,12 @@ new_cluster() {
   "$CONCORDAT" cluster up "$dir" > /dev/null
 }
 
+# Sets PROGRAM_CLASSPATH to the classes and libraries of the program, which is built if need be.
+program_classpath() {
+  "$CONCORDAT" --version > /dev/null || exit 1
+  PROGRAM_CLASSPATH=${CONCORDAT_CLASSPATH:-$(cat "$ROOT/cli/target/launch/classpath")}
+}
+
 # The node that leads, or PBFT's primary of the highest view.
 leader_of() {
   "$CONCORDAT" status --cluster "$1" -o json 2> /dev/null \

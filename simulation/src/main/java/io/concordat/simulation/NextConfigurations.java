@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.change.internal.Revisions;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
@@ -47,7 +48,7 @@ final class NextConfigurations {
             case REMOVE_MEMBER -> removal(present);
             case REPLACE_MEMBER -> replacement(present);
             case SWITCH_PROTOCOL -> otherProtocol(present);
-            case NEW_VERSION -> version(present);
+            case NEW_VERSION -> version(present).withRevision(Revisions.NEWEST);
             case ADD_GROUP -> group(present);
         };
     }

@@ -112,7 +112,7 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
                         .mapToObj(group -> Configurations.group(group, 0, 0))
                         .toList(),
                 Configurations.with(settings, limits),
-                Revisions.NEWEST);
+                changes.revision());
     }
 
     /** Epoch 0 for a node that starts now. */

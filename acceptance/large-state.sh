@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# At 1,000,000 keys: a scan with one hit costs at most 5 gets, a snapshot writes at most 20 bytes per changed byte, and a key takes
+# at most 0.7 of the heap that it takes in buckets. At 3,000,000 keys a write costs the members at most 1.5 times the CPU that it
+# costs at 10,000, under both protocols, and the leader stays. PARTS chooses some of "structure raft pbft".
+. "$(dirname "$0")/lib.sh"
+program_classpath
+await_quiet
+
+measured() {
+  java -Xms6g -Xmx6g -Xmn256m -XX:MaxGCPauseMillis=30 -XX:-ClassUnloadingWithConcurrentMark -cp "$PROGRAM_CLASSPATH" \
+    "$ROOT/acceptance/LargeState.java" "$@" 2>> "$STATE/log" | grep '^{'
+}
+holds() { jq -e "$2" "$STATE/$1" > /dev/null; }
+
+FIGURES=
+for part in ${PARTS:-structure raft pbft}; do
+  if [ "$part" = structure ]; then
+    step structure measured structure "$(scaled 1000000 100000)" || exit 1
+    expect "a scan with one hit" holds structure '.scanOverGet <= 5'
+    expect "bytes of snapshots" holds structure '.snapshotPerChangedByte <= 20'
+    expect "heap" holds structure '.heapRatio <= 0.7'
+  else
+    step "$part" measured cluster "$part" "$WORK/$part" "$(free_base_port)" "$(scaled 3000000 100000)" || exit 1
+    expect "$part: CPU per write" holds "$part" '.ratio <= 1.5'
+    expect "$part: no change of leader or view" holds "$part" '.leaderChanges == 0'
+  fi
+  FIGURES="$FIGURES,\"$part\":$(cat "$STATE/$part")"
+done
+finish "{${FIGURES#,}}"
