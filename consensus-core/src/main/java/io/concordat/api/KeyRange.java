@@ -137,6 +137,9 @@ public final class KeyRange {
         while (end != null && length < Math.min(start.length(), end.length()) && start.get(length) == end.get(length)) {
             length++;
         }
+        if (length < start.length() && end != null && end.equals(above(start.slice(0, length + 1)))) {
+            length++;
+        }
         return start.slice(0, length);
     }
 

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * hash tables. One thread at a time calls it. It must not block or do I/O.
  *
  * <p>If a command throws an exception, its changes of keyed state and its events are dropped, the caller gets {@code
- * FAILED}, and a new machine is opened on the state, unless {@link #rolledBack} keeps the old one. An error of the JVM or its class path ({@link VirtualMachineError}, {@link LinkageError}, {@link
- * java.util.ServiceConfigurationError}, {@link java.io.IOError}) stops the replica, because other replicas may not have
- * the same error.
+ * FAILED}, and a new machine is opened on the state, unless {@link #rolledBack} keeps the old one. An error of the JVM
+ * or its class path ({@link VirtualMachineError}, {@link LinkageError}, {@link java.util.ServiceConfigurationError},
+ * {@link java.io.IOError}) stops the replica, because other replicas may not have the same error.
  *
  * <p>Keep the state in the {@link KeyedState} given to {@link #open}. State hashes then cost only what has changed, and
- * snapshots write only that. A machine with its own data structure overrides {@link #freeze} and {@link #restore} instead,
- * and is copied in full each time. Such a structure cannot be rolled back, so an exception in {@link #apply}, {@link
- * #expire} or {@link #sessionEnded} stops the replica.
+ * snapshots write only that. A machine with its own data structure overrides {@link #freeze} and {@link #restore}
+ * instead, and is copied in full each time. Such a structure cannot be rolled back, so an exception in {@link #apply},
+ * {@link #expire} or {@link #sessionEnded} stops the replica.
  */
 public interface StateMachine {
     /**

@@ -7,9 +7,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Timers by key, in the keyed state. Deadlines are {@link Command#clusterNanos() cluster time}. A machine returns {@link
- * #nextDeadline} from {@link StateMachine#nextDeadline} and calls {@link #expire} in {@link StateMachine#expire}. Use
- * it only on the thread that calls the machine.
+ * Timers by key, in the keyed state. Deadlines are {@link Command#clusterNanos() cluster time}. A machine returns
+ * {@link #nextDeadline} from {@link StateMachine#nextDeadline} and calls {@link #expire} in {@link
+ * StateMachine#expire}. Use it only on the thread that calls the machine.
  */
 public final class StateTimers {
     private final KeyedState deadlines;

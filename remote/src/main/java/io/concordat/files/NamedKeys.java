@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The sorted keys of a cluster's clients, with the names that its file gives to keys, and its engine revision. These
- * travel here because {@link ClusterFile} is a released record: a further component would break record patterns. They take no part in
- * equality.
+ * travel here because {@link ClusterFile} is a released record: a further component would break record patterns. They
+ * take no part in equality.
  */
 @NullMarked
 final class NamedKeys extends AbstractList<Bytes> {

@@ -1,11 +1,11 @@
 package io.concordat.simulation;
 
-import io.concordat.change.internal.Revisions;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership.Quorum;
 import io.concordat.runtime.HostRuntime.RandomSource;

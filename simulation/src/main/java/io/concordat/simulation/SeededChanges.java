@@ -29,8 +29,11 @@ record SeededChanges(List<ChangeKind> kinds, int groups, boolean idleGroups, int
         List<ChangeKind> kinds =
                 allowed.stream().filter(kind -> random.chance(share)).toList();
         kinds = kinds.isEmpty() ? allowed : kinds;
-        return new SeededChanges(kinds, random.chance(0.4) ? 2 : 1, random.chance(0.4),
-            kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5) ? Revisions.OLDEST : Revisions.NEWEST);
+        return new SeededChanges(
+                kinds,
+                random.chance(0.4) ? 2 : 1,
+                random.chance(0.4),
+                kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5) ? Revisions.OLDEST : Revisions.NEWEST);
     }
 
     boolean any() {

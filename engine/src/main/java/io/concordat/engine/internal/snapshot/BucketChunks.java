@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.ChunkCutter;
 import io.concordat.engine.internal.state.BucketDigests;
 import io.concordat.engine.internal.state.BucketState;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.snapshot;
 
-import io.concordat.engine.internal.snapshot.SnapshotWriter.ChunkCutter;
 import io.concordat.engine.internal.state.BucketState;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.TreeState;

@@ -5,7 +5,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.log.RecordFormat;
-import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -13,8 +13,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chunk as its differences from another one, the base: version u8, CRC32C of the base, length of the chunk, steps, and
- * the CRC32C of all that. A step is new bytes with their length, then offset and length of a piece of the base. All
+ * A chunk as its differences from another one, the base: version u8, CRC32C of the base, length of the chunk, steps,
+ * and the CRC32C of all that. A step is new bytes with their length, then offset and length of a piece of the base. All
  * numbers are u32.
  */
 final class Patch {
@@ -106,7 +106,7 @@ final class Patch {
         int version = in.u8();
         int ofBase = in.u32();
         int length = in.u32();
-        if (version != VERSION || length < 0 || length > Chunk.MAX) {
+        if (version != VERSION || length < 0 || length > SnapshotId.CHUNK_BYTES) {
             throw new MalformedException("a patch of version " + version + " for " + length + " bytes");
         }
         if (ofBase != RecordFormat.crc(base)) {

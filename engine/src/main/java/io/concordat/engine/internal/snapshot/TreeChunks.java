@@ -3,7 +3,6 @@ package io.concordat.engine.internal.snapshot;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.ChunkCutter;
 import io.concordat.engine.internal.state.TreeRecords;
 import io.concordat.engine.internal.state.TreeState;
 import io.concordat.protocol.SnapshotMark.SnapshotId;

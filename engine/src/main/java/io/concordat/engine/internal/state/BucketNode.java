@@ -5,8 +5,9 @@ import io.concordat.engine.internal.state.BucketDigests.Digest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bucket of a {@link BucketState}: a persistent AVL tree. Its depth is bounded whatever the keys, because clients choose them: a treap with priorities
- * from a public hash could be driven to a depth that overflows the stack of every replica at once.
+ * One bucket of a {@link BucketState}: a persistent AVL tree. Its depth is bounded whatever the keys, because clients
+ * choose them: a treap with priorities from a public hash could be driven to a depth that overflows the stack of every
+ * replica at once.
  *
  * <p>Immutable but for the cached digest, which is a function of the content (benign race).
  */

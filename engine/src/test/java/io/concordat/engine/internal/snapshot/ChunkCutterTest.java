@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
-import io.concordat.engine.internal.snapshot.SnapshotWriter.ChunkCutter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
