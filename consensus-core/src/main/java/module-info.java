@@ -21,6 +21,7 @@ module io.concordat.core {
     exports io.concordat.change.internal to
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.remote,

@@ -6,6 +6,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
@@ -329,10 +330,11 @@ public final class ClusterChanges {
 
     /**
      * Adds a group that mounts {@code services}. Without services, it runs the state machine that the nodes' program
-     * has registered under {@code name}.
+     * has registered under {@code name}. If the heap of the nodes has no room for one more state, the groups divide
+     * the room that they have: {@code limits.state-bytes} is lowered in the same change.
      */
     public CompletableFuture<Configuration> addGroup(String name, List<String> services, Duration timeout) {
-        return change((next, survey) -> withGroup(next, name, services, new CommonVersions(survey)), timeout);
+        return adding((next, survey) -> withGroup(next, name, services, new CommonVersions(survey)), timeout);
     }
 
     /** Adds all groups in one step, each as {@link #addGroup} without services. */
@@ -344,7 +346,25 @@ public final class ClusterChanges {
             }
             return edited;
         };
-        return change(add, timeout);
+        return adding(add, timeout);
+    }
+
+    /** Only the nodes know their heaps, so the present limits are tried first. */
+    private CompletableFuture<Configuration> adding(
+            BiFunction<Configuration, Survey, Configuration> add, Duration timeout) {
+        long deadline = client.deadline(timeout);
+        CompletableFuture<Configuration> asItIs = change(add, timeout);
+        return Futures.cancelling(asItIs, asItIs.exceptionallyCompose(failure -> {
+            if (!(Futures.cause(failure) instanceof ClientException refused
+                    && refused.code() == ErrorCode.USAGE
+                    && refused.reason().contains("jvm.heap"))) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return change(
+                    (next, survey) -> GroupLimits.dividedAmong(
+                            add.apply(next, survey), next.groups().size()),
+                    Duration.ofNanos(deadline - client.now()));
+        }));
     }
 
     private static Configuration withGroup(

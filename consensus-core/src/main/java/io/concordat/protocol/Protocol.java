@@ -43,6 +43,14 @@ public interface Protocol {
     /** A learner needs the entries after {@code index}. Compaction should keep them, within its bound in bytes. */
     default void keepLogAfter(long index) {}
 
+    /**
+     * How long the next {@link Event.Tick} may be delayed, because no timer of this replica needs more precision; 0 for
+     * the usual 10 ms. Asked again after each event, so that many idle groups cost little.
+     */
+    default long idleNanos() {
+        return 0;
+    }
+
     /** Filters messages before their signatures are verified. Always the same object. */
     default Relevance relevance() {
         return Relevance.OF_EVERYTHING;

@@ -23,6 +23,11 @@ public interface HostRuntime extends AutoCloseable {
         return newLoop(name);
     }
 
+    /** Creates a loop that is idle most of the time. It need not have a thread then. Its tasks may block. */
+    default Loop newPooledLoop(String name) {
+        return newLoop(name);
+    }
+
     /** Runs tasks in parallel and in any order; for signatures. */
     Executor pool();
 

@@ -5,6 +5,7 @@ import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.PooledLoop;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,9 @@ import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -27,6 +31,8 @@ public final class ThreadRuntime implements HostRuntime {
     /** How long {@link #close} waits before it interrupts a task, such as a state machine that blocks. */
     private static final Duration LAST_TASKS = Duration.ofSeconds(5);
 
+    private static final Duration IDLE_THREAD = Duration.ofSeconds(5);
+
     private final String name;
     private final OwnedThreads threads = new OwnedThreads();
     private final Clock clock = new SystemClock();
@@ -34,6 +40,8 @@ public final class ThreadRuntime implements HostRuntime {
     private final Consumer<Throwable> failures;
     private final List<ThreadLoop> loops = new ArrayList<>();
     private final ExecutorService pool;
+    private final ExecutorService forPooledLoops;
+    private @Nullable Loop timersOfPooledLoops;
     private boolean closed;
 
     /** {@code name} is the prefix of all thread names, to distinguish several nodes in one JVM. */
@@ -47,6 +55,13 @@ public final class ThreadRuntime implements HostRuntime {
         this.failures = failures;
         pool = Executors.newFixedThreadPool(
                 Runtime.getRuntime().availableProcessors(), threads.factory(name + "-pool"));
+        forPooledLoops = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                IDLE_THREAD.toNanos(),
+                TimeUnit.NANOSECONDS,
+                new SynchronousQueue<>(),
+                threads.factory(name + "-shared"));
     }
 
     @Override
@@ -67,6 +82,16 @@ public final class ThreadRuntime implements HostRuntime {
     @Override
     public Loop newLastingLoop(String loopName) {
         return newLoop(loopName, true);
+    }
+
+    @Override
+    public Loop newPooledLoop(String loopName) {
+        synchronized (loops) {
+            if (timersOfPooledLoops == null) {
+                timersOfPooledLoops = newLoop("timers");
+            }
+            return new PooledLoop(forPooledLoops, timersOfPooledLoops, failures);
+        }
     }
 
     private Loop newLoop(String loopName, boolean lasting) {
@@ -122,6 +147,7 @@ public final class ThreadRuntime implements HostRuntime {
                 Uninterruptibly.join(Duration.ofNanos(deadline - System.nanoTime()), loop.thread);
             }
         }
+        forPooledLoops.shutdown();
         pool.shutdown();
         if (waits) {
             threads.awaitEnd(Duration.ofNanos(deadline - System.nanoTime()));

@@ -93,6 +93,8 @@ public record ClusterInit(
                 .withRevision(Revisions.NEWEST);
         MachineCatalog.checkServices(services, cluster.settings());
         ConfigKeys.limits(cluster.settings());
+        ConfigurationChecks.ofGroupLimits(
+                cluster.settings(), groups.stream().map(GroupEntry::name).toList());
         writeAll(cluster, keys, programs, client, admin);
         return cluster;
     }

@@ -3,14 +3,17 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HostAddress;
 import io.concordat.remote.Protocols;
+import java.util.List;
 
 /** Whether this build can run a configuration. Refusals are {@link ConfigRefused}. */
 final class ConfigurationChecks {
@@ -33,10 +36,23 @@ final class ConfigurationChecks {
         String protocol = configuration.roster().protocol();
         Protocols.checkSettings(protocol, configuration.settings());
         Limits limits = ConfigKeys.limits(configuration.settings());
+        ofGroupLimits(
+                configuration.settings(),
+                configuration.groups().stream().map(GroupDefinition::name).toList());
         try {
             Protocols.named(protocol).check(configuration.membership(), configuration.settings(), limits);
         } catch (IllegalArgumentException e) {
             throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    /** The check of the heap counts on each name being a group. */
+    static void ofGroupLimits(Settings agreed, List<String> groups) {
+        for (String name : GroupLimits.byGroup(agreed).keySet()) {
+            if (!groups.contains(name)) {
+                throw ConfigRefused.usage(
+                        GroupLimits.BY_GROUP + " names '" + name + "', which is no group", "names of " + groups);
+            }
         }
     }
 

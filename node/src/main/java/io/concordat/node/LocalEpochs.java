@@ -36,6 +36,11 @@ final class LocalEpochs extends NodeEpochs {
     }
 
     @Override
+    double bufferShare(NodeHeap heap) {
+        return heap.bufferShare(Long.MAX_VALUE);
+    }
+
+    @Override
     public void raiseFormat() throws IOException {
         site.raiseFormat();
     }

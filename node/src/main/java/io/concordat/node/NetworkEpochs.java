@@ -103,6 +103,11 @@ final class NetworkEpochs extends NodeEpochs {
     }
 
     @Override
+    double bufferShare(NodeHeap heap) {
+        return heap.bufferShare(directory.own().heapBytes());
+    }
+
+    @Override
     void checkHere(Configuration next) throws StartRefused {
         ConfigurationChecks.ofAddresses(next);
         if (next.roster().member(parts.self()).isPresent()) {

@@ -7,7 +7,10 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -101,6 +104,9 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
     /** Logs a warning if the JVM has too little heap, and returns what no limit claims. */
     abstract long spareHeap(NodeHeap heap);
 
+    /** As {@link NodeHeap#bufferShare}. */
+    abstract double bufferShare(NodeHeap heap);
+
     /** Makes {@code history} durable. */
     abstract void store(EpochHistory history) throws IOException;
 
@@ -139,13 +145,21 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
                         watched(group, parts.machines().select(group, configuration.settings())),
                         keepsChanges(group) ? feeds.computeIfAbsent(group.id(), id -> firstFeed.sibling()) : null));
             }
+            Settings settings = Revisions.settings(configuration);
+            Limits limits = ConfigKeys.limits(configuration.settings());
+            double share = bufferShare(heapOf(configuration));
+            if (share < 1) {
+                long pending = (long) (share * groups.size() * limits.pendingBytes());
+                settings = GroupLimits.withPendingOfNode(settings, Math.max(pending, limits.pendingBytes()));
+                limits = limits.with(Map.of("entryCacheBytes", (int) (share * limits.entryCacheBytes())));
+            }
             return new HostSetup(
                     parts.self(),
                     known.cluster(),
                     configuration.membership(),
                     configuration.settings().flag("signatures", true),
-                    Revisions.settings(configuration),
-                    ConfigKeys.limits(configuration.settings()),
+                    settings,
+                    limits,
                     Protocols.named(configuration.roster().protocol()),
                     groups,
                     parts.disk(),
@@ -226,8 +240,12 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
     }
 
     private void measureHeap(Configuration configuration) {
+        spareHeap = spareHeap(heapOf(configuration));
+    }
+
+    private NodeHeap heapOf(Configuration configuration) {
         boolean keeps = configuration.groups().stream().anyMatch(this::keepsChanges);
-        spareHeap = spareHeap(NodeHeap.of(configuration, parts.own(), keeps));
+        return NodeHeap.of(configuration, parts.own(), keeps);
     }
 
     @Override

@@ -33,6 +33,26 @@ record NodeHeap(Settings agreed, int groups, long changes, long real) {
         if (warning != null) {
             LOG.warn(warning);
         }
+        return free(allowed) - forBuffers(allowed);
+    }
+
+    /**
+     * The part of limits.entry-cache-bytes and limits.pending-bytes that each group can count on. The groups share one
+     * of each, and as much more as the {@code allowed} part of the heap has room for.
+     */
+    double bufferShare(long allowed) {
+        return (double) (buffers() + forBuffers(allowed)) / (groups * buffers());
+    }
+
+    private long forBuffers(long allowed) {
+        return Math.min(free(allowed), (groups - 1) * buffers());
+    }
+
+    private long buffers() {
+        return ConfigKeys.bytes(agreed, "limits.entry-cache-bytes") + ConfigKeys.bytes(agreed, "limits.pending-bytes");
+    }
+
+    private long free(long allowed) {
         return Math.max(0, spare(Math.min(allowed, real)));
     }
 

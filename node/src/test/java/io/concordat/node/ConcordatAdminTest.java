@@ -160,7 +160,7 @@ class ConcordatAdminTest {
         ConcordatClient shop = connect(admin.addClient("shop", false));
         assertThat(shop.counters().add("n", 1).join().orThrow()).isEqualTo(1);
 
-        assertThatThrownBy(() -> admin.addGroup("more", List.of("counter")))
+        assertThatThrownBy(() -> admin.set("limits.state-bytes", "1GiB"))
                 .hasMessageContainingAll("nodes [1, 2, 3]", "jvm.heap");
         admin.set(Map.of("limits.state-bytes", "64MiB", "limits.entry-cache-bytes", "16MiB"));
         admin.addGroup("more", List.of("counter"));

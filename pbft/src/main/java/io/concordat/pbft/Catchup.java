@@ -119,10 +119,7 @@ final class Catchup {
      */
     void tick(boolean waiting, boolean needsCheckpoint) {
         waits = needsCheckpoint;
-        boolean idle = !waiting
-                && core.view.active()
-                && core.slots.above(execution.executed(), 1).isEmpty();
-        long pause = core.config.beatNanos() * (idle ? IDLE_BEATS : 1);
+        long pause = core.config.beatNanos() * (idle(waiting) ? IDLE_BEATS : 1);
         if (beatAt == Long.MIN_VALUE) {
             beatAt = core.now();
         }
@@ -141,6 +138,18 @@ final class Catchup {
         if (!execution.congested() && !core.reserve.usedUp()) {
             fetchBodies();
         }
+    }
+
+    /** {@code waiting}: whether requests wait. */
+    boolean idle(boolean waiting) {
+        return !waiting
+                && core.view.active()
+                && core.slots.above(execution.executed(), 1).isEmpty();
+    }
+
+    /** Whether a replica waits for the next checkpoint. */
+    boolean awaited() {
+        return peers.values().stream().anyMatch(peer -> peer.beat.waits());
     }
 
     /**

@@ -208,6 +208,12 @@ public final class PbftProtocol implements Protocol {
     }
 
     @Override
+    public long idleNanos() {
+        boolean busy = failed || recovery.lost() || snapshotRequests.any() || !catchup.idle(requests.waiting());
+        return busy || catchup.awaited() ? 0 : core.config.beatNanos();
+    }
+
+    @Override
     public long proposableTime(long now) {
         return core.view.leads() ? core.time.at(now) : core.time.expected(now);
     }

@@ -95,6 +95,12 @@ final class Follower implements RoleState {
         }
     }
 
+    /** The election timer runs with full precision, or followers would campaign at the same time. */
+    @Override
+    public boolean idle() {
+        return deadline != UNSET && deadline - core.now() > core.config.idleNanos() && !core.recovery.stateLost();
+    }
+
     void readRequested(long id) {
         reads.ask(id);
     }

@@ -193,6 +193,11 @@ final class Leader implements RoleState {
         });
     }
 
+    @Override
+    public boolean idle() {
+        return core.log.commit() == core.log.lastIndex() && reads.isEmpty() && !core.transfer.inProgress();
+    }
+
     /** Whether entries wait and none was committed for an election timeout, as when the followers' disks hang. */
     private boolean commitStalls() {
         return core.log.commit() < core.log.lastIndex() && core.now() - committedAt > core.config.electionNanos();

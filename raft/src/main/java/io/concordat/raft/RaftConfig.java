@@ -56,6 +56,11 @@ record RaftConfig(
                 leaseNanos(settings, election));
     }
 
+    /** A little more than a heartbeat interval, so that each tick sends one. Far less than counts as a pause. */
+    long idleNanos() {
+        return Math.min(heartbeatNanos + heartbeatNanos / 10, electionNanos / 4);
+    }
+
     /**
      * A follower's clock may run faster, and the leader's slower, than true time, each by at most d. (1 - d) / (1 + d)
      * of the timeout ends on the slowest clock before the whole timeout ends on the fastest.

@@ -111,6 +111,11 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public long idleNanos() {
+        return !failed && core.role().idle() ? core.config.idleNanos() : 0;
+    }
+
+    @Override
     public long proposableTime(long now) {
         return core.role() instanceof Leader leader ? leader.proposableTime(now) : core.log.lastProposedNanos();
     }

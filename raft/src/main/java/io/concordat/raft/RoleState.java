@@ -33,6 +33,11 @@ sealed interface RoleState permits Follower, Voting.Campaign, Leader {
     /** A message of the current term (pre-vote replies: of any), except those that every role answers alike. */
     void received(int sender, RaftMessage message);
 
+    /** Whether the next tick may come as late as {@link RaftConfig#idleNanos}. */
+    default boolean idle() {
+        return false;
+    }
+
     /** A write is done. */
     default void synced() {}
 

@@ -8,6 +8,7 @@ import static io.concordat.files.ConfigKey.Kind.TEXT;
 import static io.concordat.files.ConfigKey.Scope.CLUSTER;
 import static io.concordat.files.ConfigKey.Scope.NODE;
 
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
@@ -96,7 +97,10 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes", "256MiB", "1MiB to 64GiB")
                     .means("Memory that a group's state may take by estimate: 160 bytes an entry and its content."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
-                    .means("The part of it that the commands of one client key may fill."));
+                    .means("The part of it that the commands of one client key may fill."),
+            ConfigKey.of(CLUSTER, TEXT, GroupLimits.BY_GROUP, "")
+                    .means("Groups with another bound than limits.state-bytes, as main=64MiB,ledger=1GiB. A client key"
+                            + " may fill the same part of it."));
     private static final List<ConfigKey> OF_FORMING = List.of(
             ConfigKey.of(NODE, TEXT, "form.peers", "")
                     .means("The founders of a cluster that needs no init, as a=h1:7400,b=h2:7400,c=h3:7400."),
@@ -145,8 +149,14 @@ public final class ConfigKeys {
             limit("bundle-commands", USUAL.bundleCommands(), "Commands in one bundle."),
             limit("batch-bytes", USUAL.batchBytes(), "One log entry."),
             limit("peer-window-bytes", USUAL.peerWindowBytes(), "Replication in flight to one node."),
-            limit("entry-cache-bytes", USUAL.entryCacheBytes(), "Recent entries kept in memory."),
-            limit("pending-bytes", USUAL.pendingBytes(), "Admitted but not yet applied, whole group."),
+            limit(
+                    "entry-cache-bytes",
+                    USUAL.entryCacheBytes(),
+                    "Recent entries kept in memory; groups share it if the heap is small."),
+            limit(
+                    "pending-bytes",
+                    USUAL.pendingBytes(),
+                    "Admitted but not yet applied; groups share it if the heap is small."),
             limit("session-pending-bytes", USUAL.sessionPendingBytes(), "Admitted but not yet applied, one session."),
             limit("connection-outbound-bytes", USUAL.connectionOutboundBytes(), "Unsent bytes to one connection."),
             limit("connections", USUAL.connections(), "Connections of all clients."),
@@ -296,6 +306,11 @@ public final class ConfigKeys {
         }
         Limits limits = USUAL.with(others);
         checkTogether(limits);
+        try {
+            GroupLimits.byGroup(settings);
+        } catch (IllegalArgumentException e) {
+            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
+        }
         return limits;
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.files;
 
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +15,10 @@ import java.util.stream.Collectors;
 public final class HeapBudget {
     private static final String STATE = "limits.state-bytes";
     private static final String SHARE = "limits.state-bytes-per-client";
-    private static final List<String> OF_EACH_GROUP =
-            List.of(STATE, "limits.entry-cache-bytes", "limits.pending-bytes");
-    private static final List<String> OF_THE_NODE = List.of("limits.receiving-bytes", "limits.outbound-bytes");
+    /** The groups share the first two, unless the heap has room for more. */
+    private static final List<String> OF_THE_NODE = List.of(
+            "limits.entry-cache-bytes", "limits.pending-bytes", "limits.receiving-bytes", "limits.outbound-bytes");
+
     private static final long MIB = 1 << 20;
 
     private HeapBudget() {}
@@ -24,7 +26,7 @@ public final class HeapBudget {
     /** Throws {@link ConfigRefused} with values that fit. */
     public static void check(Settings agreed, int groups, long heap) {
         SortedMap<String, Long> filled = filled(agreed, groups);
-        long needed = sum(filled);
+        long needed = sum(filled) + fixed(agreed, groups);
         if (needed <= room(heap)) {
             return;
         }
@@ -37,19 +39,20 @@ public final class HeapBudget {
         throw ConfigRefused.usage(
                 "the limits need " + needed / MIB + "MiB of heap, and jvm.heap = " + heap / MIB + "MiB has "
                         + room(heap) / MIB + "MiB for them: " + keys
-                        + (groups > 1 ? ", for " + groups + " groups" : ""),
+                        + (groups > 1 ? ", for " + groups + " groups" : "")
+                        + (byGroup(agreed).isEmpty() ? "" : ", and " + GroupLimits.BY_GROUP),
                 "jvm.heap = " + (heapFor(needed) / MIB) + "MiB or more, or in cluster.toml "
                         + (smaller.isEmpty() ? "the defaults of these limits" : smaller));
     }
 
     /** The smallest heap that {@link #check} accepts. */
     public static long needed(Settings agreed, int groups) {
-        return heapFor(sum(filled(agreed, groups)) + MIB - 1);
+        return heapFor(claimed(agreed, groups) + MIB - 1);
     }
 
     /** The part of {@code heap} that the limits leave free; negative if they need more. */
     public static long spare(Settings agreed, int groups, long heap) {
-        return room(heap) - sum(filled(agreed, groups));
+        return room(heap) - claimed(agreed, groups);
     }
 
     /**
@@ -57,27 +60,31 @@ public final class HeapBudget {
      * defaults fit.
      */
     public static SortedMap<String, String> fitting(SortedMap<String, String> chosen, int groups, long heap) {
-        SortedMap<String, Long> reducible = filled(Settings.of(chosen), groups);
-        long needed = sum(reducible);
-        reducible.keySet().removeAll(chosen.keySet());
-        long scaled = sum(reducible);
-        long fixed = needed - scaled;
+        Settings settings = Settings.of(chosen);
         TreeMap<String, String> reduced = new TreeMap<>();
-        if (needed <= room(heap)) {
+        if (spare(settings, groups, heap) >= 0) {
             return reduced;
         }
-        double factor = Math.max(0, room(heap) - fixed) / (double) scaled;
+        SortedMap<String, Long> reducible = filled(settings, groups);
+        reducible.keySet().removeAll(chosen.keySet());
+        long fixed = claimed(settings, groups) - sum(reducible);
+        // Many groups get smaller states. The limits of the node serve all of them, so they shrink as for two.
+        reducible.computeIfPresent(STATE, (key, all) -> Math.min(all, 2 * ConfigKeys.bytes(settings, STATE)));
+        double factor = Math.min(1, Math.max(0, room(heap) - fixed) / (double) sum(reducible));
         for (String key : reducible.keySet()) {
             long least = Math.max(MIB, ConfigKeys.named(key).least());
             long fits = Math.max(least, (long) (ConfigKeys.bytes(Settings.NONE, key) * factor));
-            reduced.put(key, fits / MIB + "MiB");
+            if (factor < 1 || key.equals(STATE)) {
+                reduced.put(key, fits / MIB + "MiB");
+            }
         }
         if (reduced.remove(STATE) != null) {
             // It gets the rest, because the minimum of the other limits may be above their reduced value.
             TreeMap<String, String> all = new TreeMap<>(chosen);
             all.putAll(reduced);
             all.put(STATE, "0B");
-            long state = Math.max(1, (room(heap) - sum(filled(Settings.of(all), groups))) / groups / MIB);
+            long state =
+                    Math.max(1, spare(Settings.of(all), groups, heap) / Math.max(1, usual(settings, groups)) / MIB);
             reduced.put(STATE, state + "MiB");
             if (!chosen.containsKey(SHARE)) {
                 reduced.put(SHARE, Math.max(1, state / 2) + "MiB");
@@ -95,9 +102,27 @@ public final class HeapBudget {
         return ((needed / MIB + 32) * 16 + 14) / 15 * MIB;
     }
 
+    private static long claimed(Settings agreed, int groups) {
+        return sum(filled(agreed, groups)) + fixed(agreed, groups);
+    }
+
+    /** What {@link #fitting} cannot reduce. */
+    private static long fixed(Settings agreed, int groups) {
+        return sum(byGroup(agreed)) + (groups - 1) * GroupLimits.OF_AN_EMPTY_GROUP;
+    }
+
+    /** How many groups have no bound of their own. */
+    private static int usual(Settings agreed, int groups) {
+        return Math.max(0, groups - byGroup(agreed).size());
+    }
+
+    private static Map<String, Long> byGroup(Settings agreed) {
+        return GroupLimits.byGroup(agreed);
+    }
+
     private static SortedMap<String, Long> filled(Settings agreed, int groups) {
         TreeMap<String, Long> filled = new TreeMap<>();
-        OF_EACH_GROUP.forEach(key -> filled.put(key, groups * ConfigKeys.bytes(agreed, key)));
+        filled.put(STATE, usual(agreed, groups) * ConfigKeys.bytes(agreed, STATE));
         OF_THE_NODE.forEach(key -> filled.put(key, ConfigKeys.bytes(agreed, key)));
         return filled;
     }

@@ -30,7 +30,7 @@ import org.tomlj.TomlTable;
 final class TomlFile {
     private static final int LARGEST = 1 << 20;
     /** Settings whose text is a list between commas. */
-    private static final Set<String> LISTS = Set.of("limiter.keys", "services", "groups");
+    private static final Set<String> LISTS = Set.of("limiter.keys", "limits.state-by-group", "services", "groups");
 
     private final String file;
     private final TomlTable table;

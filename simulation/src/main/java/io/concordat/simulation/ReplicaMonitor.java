@@ -528,6 +528,11 @@ final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public long idleNanos() {
+            return inner.idleNanos();
+        }
+
+        @Override
         public void keepLogAfter(long index) {
             inner.keepLogAfter(index);
         }

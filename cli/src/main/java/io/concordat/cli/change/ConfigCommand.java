@@ -176,11 +176,24 @@ public final class ConfigCommand {
                 throw CommandFailed.usage(key + " has no value, or two", "KEY VALUE, each key once");
             }
         }
-        options.apply(admin -> report(
-                admin.first(),
-                values.size() == 1 ? admin.set(words.get(0), words.get(1)) : admin.set(values),
-                List.copyOf(values.keySet()),
-                options.output));
+        options.apply(admin -> {
+            Settings before =
+                    values.containsKey("groups") ? admin.configuration().settings() : null;
+            Configuration now = values.size() == 1 ? admin.set(words.get(0), words.get(1)) : admin.set(values);
+            if (before != null) {
+                noteDividedState(before, now.settings());
+            }
+            return report(admin.first(), now, List.copyOf(values.keySet()), options.output);
+        });
+    }
+
+    private static void noteDividedState(Settings before, Settings now) {
+        String key = "limits.state-bytes";
+        if (ConfigKeys.bytes(now, key) < ConfigKeys.bytes(before, key)) {
+            Output.say("The groups share the heap of a node, so " + key + " was lowered from "
+                    + ConfigKeys.text(before, key) + " to " + ConfigKeys.text(now, key)
+                    + " for each. limits.state-by-group divides it otherwise.");
+        }
     }
 
     @Command(name = "unset", description = "Give an agreed key its default, in the running cluster.")

@@ -22,7 +22,7 @@ public final class Revisions {
 
     /** The settings with which the engine runs an epoch: the agreed ones, and its revision. */
     public static Settings settings(Configuration configuration) {
-        return with(configuration.settings(), configuration.revision());
+        return with(GroupLimits.numbered(configuration), configuration.revision());
     }
 
     public static Settings with(Settings agreed, int revision) {

@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal;
 
 import io.concordat.api.ServiceFront;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -66,9 +67,8 @@ public final class EtcdSettings {
     /** The engine's limits refuse deletes too, which add to the history. So the quota stays an eighth below them. */
     Rules rules() {
         Settings settings = context.settings();
-        long state = Math.min(
-                settings.bytes("limits.state-bytes", "256MiB"),
-                settings.bytes("limits.state-bytes-per-client", "128MiB"));
+        GroupLimits limits = GroupLimits.of(settings, context.group());
+        long state = Math.min(limits.state(), limits.perClient());
         return Rules.newBuilder()
                 .setQuotaBytes(Math.min(settings.bytes("etcd.quota", "128MiB"), state / 8 * 7))
                 .setRetentionNanos(settings.durationNanos("etcd.retention", "3600s"))

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -26,9 +27,13 @@ public record ExecutionRules(SortedMap<String, String> values) {
         values.put("limits.session-reply-bytes", Integer.toString(limits.sessionReplyBytes()));
         values.put("limits.sessions", Integer.toString(limits.sessions()));
         values.put("limits.sessions-per-client", Integer.toString(limits.sessionsPerClient()));
-        StateQuota.Bounds state = StateQuota.Bounds.of(settings);
-        values.put("limits.state-bytes", Long.toString(state.total()));
+        GroupLimits state = GroupLimits.usual(settings);
+        values.put("limits.state-bytes", Long.toString(state.state()));
         values.put("limits.state-bytes-per-client", Long.toString(state.perClient()));
+        if (!GroupLimits.byGroup(settings).isEmpty()) {
+            // Absent otherwise, as in the logs of releases without this key.
+            values.put(GroupLimits.BY_GROUP, GroupLimits.byGroup(settings).toString());
+        }
         values.put(REVISION, Integer.toString(Revisions.of(settings)));
         values.put(MACHINE, machine.replace('\n', ' '));
         return new ExecutionRules(values);
@@ -50,7 +55,7 @@ public record ExecutionRules(SortedMap<String, String> values) {
 
     /** Whether the end of a session has the same effect under both: it calls the machine, which may emit events. */
     public boolean endsSessionsLike(ExecutionRules other) {
-        return Stream.of(MACHINE, REVISION, "limits.state-bytes", "limits.session-event-bytes")
+        return Stream.of(MACHINE, REVISION, "limits.state-bytes", GroupLimits.BY_GROUP, "limits.session-event-bytes")
                 .allMatch(key -> value(key).equals(other.value(key)));
     }
 

@@ -91,7 +91,7 @@ public final class GroupMachine {
         this.context = context;
         this.state = state;
         this.revision = Revisions.of(settings);
-        this.bounds = StateQuota.Bounds.of(settings);
+        this.bounds = StateQuota.Bounds.of(settings, context.group());
         StateQuota quota = new StateQuota(state, bounds);
         this.sessions = new Sessions(state, limits, quota);
         this.facts = GroupFacts.read(state);

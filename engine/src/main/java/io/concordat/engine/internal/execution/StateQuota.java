@@ -4,6 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.Map;
@@ -22,10 +23,9 @@ final class StateQuota {
 
     /** The agreed bounds, in bytes of memory that entries are estimated to take. */
     record Bounds(long total, long perClient) {
-        static Bounds of(Settings settings) {
-            return new Bounds(
-                    settings.bytes("limits.state-bytes", "256MiB"),
-                    settings.bytes("limits.state-bytes-per-client", "128MiB"));
+        static Bounds of(Settings settings, int group) {
+            GroupLimits limits = GroupLimits.of(settings, group);
+            return new Bounds(limits.state(), limits.perClient());
         }
     }
 

@@ -51,6 +51,7 @@ final class Applier {
 
     private static final int HEADER_BYTES = 16 << 10;
     private static final long REFRESH_NANOS = 1_000_000_000;
+    private static final long IDLE_REFRESH_NANOS = 30 * REFRESH_NANOS;
 
     /** Fewer are executed where they were committed, if they are fast: waking this loop's thread costs more. */
     private static final int FEW = 16;
@@ -78,6 +79,9 @@ final class Applier {
     private final TreeMap<Long, List<PendingReads.Read>> reads = new TreeMap<>();
     private final TreeMap<Long, List<Consumer<@Nullable FrozenGroup>>> freezes = new TreeMap<>();
     private @Nullable GroupMachine machine;
+    /** Not null while the next refresh is a late one. */
+    private Loop.@Nullable Timer idleRefresh;
+
     private volatile SortedMap<String, Long> metrics;
     private volatile long applied;
     private volatile long stateBytes;
@@ -182,9 +186,22 @@ final class Applier {
     }
 
     private void refresh() {
+        SortedMap<String, Long> before = metrics;
         metrics = machine().metrics();
-        samples.tick(applied);
-        loop.schedule(REFRESH_NANOS, guarded(this::refresh));
+        boolean idle = samples.tick(applied)
+                && metrics.equals(before)
+                && context.parts().rests();
+        Loop.Timer next = loop.schedule(idle ? IDLE_REFRESH_NANOS : REFRESH_NANOS, guarded(this::refresh));
+        idleRefresh = idle ? next : null;
+    }
+
+    /** The machine was called, so its metrics may change. */
+    private void refreshSoon() {
+        if (idleRefresh != null) {
+            idleRefresh.cancel();
+            idleRefresh = null;
+            loop.schedule(REFRESH_NANOS, guarded(this::refresh));
+        }
     }
 
     /** Null when the user's machine fails, which is logged. */
@@ -369,6 +386,7 @@ final class Applier {
     }
 
     private void passed(long index) {
+        refreshSoon();
         applied = index;
         stateBytes = machine().stateBytes();
         clusterNanos = machine().effectiveNanos();
@@ -456,6 +474,7 @@ final class Applier {
     }
 
     private void answer(PendingReads.Read query) {
+        refreshSoon();
         if (slowQueries.isRepeated(query)) {
             query.answer(noAnswer(query, ErrorCode.REPLY_DROPPED, "this query was answered before"));
             return;

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.change.internal.GroupLimits;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,7 +18,8 @@ final class ApplyGate {
 
     ApplyGate(ReplicaContext context, Applier applier) {
         this.applier = applier;
-        this.stateLimit = context.setup().settings().bytes("limits.state-bytes", "256MiB");
+        this.stateLimit =
+                GroupLimits.of(context.setup().settings(), context.groupId()).state();
         // The protocol uses the other half for entries.
         this.mostRetained = context.limits().entryCacheBytes() / 2
                 + context.setup().facts().spareHeapBytes()

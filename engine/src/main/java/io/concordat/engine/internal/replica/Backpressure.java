@@ -61,9 +61,9 @@ final class Backpressure {
         }
     }
 
-    Backpressure(Limits limits, GroupCounters counters) {
+    Backpressure(Limits limits, Budget pending, GroupCounters counters) {
         this.counters = counters;
-        this.pending = new Budget(limits.pendingBytes());
+        this.pending = pending;
         this.receiving = new Budget(limits.receivingBytes());
         this.reads = new Budget(limits.pendingReads());
     }

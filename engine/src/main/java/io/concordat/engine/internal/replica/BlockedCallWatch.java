@@ -40,7 +40,7 @@ final class BlockedCallWatch {
 
     /** {@code cancel} runs when the node closes while a call blocks: an inline call holds the loop that stops it. */
     void start(Runnable cancel) {
-        context.readLoop().schedule(PERIOD_NANOS, () -> check(cancel));
+        context.readLoop().schedule(context.parts().untilNext(PERIOD_NANOS), () -> check(cancel));
     }
 
     void stop() {

@@ -6,6 +6,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
@@ -100,6 +101,9 @@ final class ChangeReadiness {
             }
         }
         HostSetup setup = checked(next);
+        if (next.groups().size() > present.groups().size()) {
+            requireStatesFit(present, setup);
+        }
         groups.raiseFormat();
         Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
         return CompletableFuture.allOf(next.groups().stream()
@@ -131,6 +135,21 @@ final class ChangeReadiness {
                     "a change of this configuration needs " + bytes + " bytes, and limits.bundle-bytes allows " + room);
         }
         return setup;
+    }
+
+    /** New groups may take their room from the others, but not the part that is in use. */
+    private void requireStatesFit(Configuration present, HostSetup next) throws StartRefused {
+        for (GroupHost group : groups.all()) {
+            Replica replica = Objects.requireNonNull(group.current.get());
+            long bound = GroupLimits.of(next.settings(), group.parts.id).state();
+            long used = replica.applier.stateBytes();
+            if (used > bound
+                    && bound < GroupLimits.of(present.settings(), group.name()).state()) {
+                throw new StartRefused(
+                        ErrorCode.USAGE,
+                        "group " + group.name() + " holds " + used + " bytes, and would be limited to " + bound);
+            }
+        }
     }
 
     /** Opens the machine of the next epoch on the present state, or that of a new group on an empty one. */

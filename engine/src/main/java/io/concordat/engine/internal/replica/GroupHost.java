@@ -148,7 +148,8 @@ public final class GroupHost {
             ending.repeat(decided);
         }
         boolean behind = advance();
-        timer = parts.loop.schedule(ends || behind ? BUSY_TICK_NANOS : IDLE_TICK_NANOS, () -> guarded(this::tick));
+        timer = parts.loop.schedule(
+                ends || behind ? BUSY_TICK_NANOS : parts.untilNext(IDLE_TICK_NANOS), () -> guarded(this::tick));
     }
 
     /** Returns whether a later epoch is known than the log is in. */

@@ -29,15 +29,31 @@ final class GroupParts {
         this.id = opened.definition().id();
         this.name = opened.definition().name();
         this.log = opened.log().log();
-        this.loop = loop("group");
+        this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = new PeerTraffic(node, opened.known());
         this.snapshots = new KeptSnapshots(node, opened, (to, message) -> loop.execute(() -> peers.send(to, message)));
         conditions.onReadinessChange(this::roleChanged);
     }
 
-    /** One thread for each purpose, made at its first use. */
+    /** For calls of the state machine: one loop for each purpose, made at its first use. */
     synchronized Loop loop(String purpose) {
-        return loops.computeIfAbsent(purpose, same -> node.setup().runtime().newLoop(purpose + "-" + name));
+        return loops.computeIfAbsent(purpose, same -> node.shared().machineLoop(id, purpose + "-" + name));
+    }
+
+    /**
+     * Whether the group does less while it is idle. The first one does not: it decides changes, and a node with one
+     * group has nothing to save.
+     */
+    boolean rests() {
+        return id != 0;
+    }
+
+    /**
+     * The delay of a periodic task, {@code periodNanos} at most. All groups that rest choose the same moments, so a
+     * thread wakes once for all of them, and their messages to a peer leave together.
+     */
+    long untilNext(long periodNanos) {
+        return rests() ? periodNanos - Math.floorMod(node.now(), periodNanos) : periodNanos;
     }
 
     void roleChanged() {

@@ -85,7 +85,15 @@ public final class HostedGroups {
         Loop readLoop = runtime.newLoop("log-read");
         LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock());
         return new HostedGroups(
-                new NodeParts(setup, epochs, writer, readLoop, incarnations, new CryptoCounters(), failed),
+                new NodeParts(
+                        setup,
+                        epochs,
+                        writer,
+                        readLoop,
+                        incarnations,
+                        new CryptoCounters(),
+                        new SharedByGroups(runtime),
+                        failed),
                 opener,
                 opened);
     }

@@ -25,6 +25,7 @@ public record NodeParts(
         Loop readLoop,
         PeerIncarnations incarnations,
         CryptoCounters counters,
+        SharedByGroups shared,
         Consumer<String> failed) {
     /** Whether this node can leave epoch 0. */
     boolean changes() {

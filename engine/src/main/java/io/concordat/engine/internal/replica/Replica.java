@@ -50,7 +50,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
-    private static final long TICK_NANOS = 10_000_000;
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int MAX_ADMIN_REQUESTS = 16;
 
@@ -84,6 +83,7 @@ final class Replica extends ReplicaLoop {
     private final ProofService proofs;
     private final StatusReporter reporter;
     private final Readiness readiness;
+    private final Ticker ticker;
 
     private volatile Effect.RoleChanged role;
     /** As of the last tick or change of role. */
@@ -95,7 +95,7 @@ final class Replica extends ReplicaLoop {
     private boolean ended;
     private boolean replayed;
     private boolean left;
-    private volatile long tickDue;
+    private long nextDeadline = Long.MAX_VALUE;
     private boolean answered;
     private boolean diskFull;
     private long lastWrite;
@@ -133,10 +133,12 @@ final class Replica extends ReplicaLoop {
                         setup.protocol().proofs(),
                         context.parts().node.verifier());
         this.now = clock.monotonicNanos();
+        this.ticker = new Ticker(context.parts(), this::idleNanos, this::tick);
         this.status = protocol.status();
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
         this.stateLoss = new StateLossMonitor(context, protocol);
-        this.backpressure = new Backpressure(context.limits(), context.parts().counters);
+        this.backpressure = new Backpressure(
+                context.limits(), context.parts().node.shared().pending(setup), context.parts().counters);
         PendingBundles pending = new PendingBundles(context.frames(), context.limits(), backpressure);
         this.reads = new PendingReads(context.frames(), backpressure);
         this.applier = new Applier(context, start, pending.routes(), new FromApplier());
@@ -235,8 +237,7 @@ final class Replica extends ReplicaLoop {
         }
         peers.open(traffic);
         applier.start();
-        tickDue = clock.monotonicNanos() + TICK_NANOS;
-        loop.schedule(TICK_NANOS, this::tick);
+        ticker.start();
         loop.schedule(SECOND_NANOS, () -> post(this::eachSecond));
     }
 
@@ -439,12 +440,19 @@ final class Replica extends ReplicaLoop {
             // Heartbeats would keep a leader that answers nothing. The intervals grow: all members may be blocked.
             request(new AdminRequest.TransferLeadership(0), outcome -> {});
         }
-        loop.schedule(SECOND_NANOS, () -> post(this::eachSecond));
+        loop.schedule(context.parts().untilNext(SECOND_NANOS), () -> post(this::eachSecond));
     }
 
-    private void tick() {
-        if (!stopped) {
-            long due = tickDue;
+    /** Timers of the state machine and of sessions keep their precision. */
+    private long idleNanos() {
+        long nanos = protocol.idleNanos();
+        return nextDeadline - nanos > protocol.proposableTime(clock.monotonicNanos()) ? nanos : 0;
+    }
+
+    private void tick(long due) {
+        if (stopped) {
+            ticker.stop();
+        } else {
             post(() -> {
                 applier.pauses.since(due);
                 protocol.keepLogAfter(listener.neededAfter());
@@ -454,8 +462,6 @@ final class Replica extends ReplicaLoop {
                 batcher.tick(now);
                 refreshStatus();
             });
-            tickDue = clock.monotonicNanos() + TICK_NANOS;
-            loop.schedule(TICK_NANOS, this::tick);
         }
     }
 
@@ -495,6 +501,7 @@ final class Replica extends ReplicaLoop {
             step(new Event.ReadRequested(round));
             round = reads.nextRound(now);
         }
+        ticker.check();
     }
 
     /** One line for each new leader, and for each time this member gives up its leader. */
@@ -537,6 +544,7 @@ final class Replica extends ReplicaLoop {
         public void on(Effect.Write effect) {
             LogWrite write = effect.write();
             lastWrite = write.ioSeq();
+            ticker.busy(now);
             progress.submitted(write);
             snapshots.submitted(write);
             context.writer().submit(context.opened().log(), snapshots.completed(write), written);
@@ -560,6 +568,7 @@ final class Replica extends ReplicaLoop {
 
         @Override
         public void on(Effect.Apply effect) {
+            ticker.busy(now);
             progress.applying(effect.entries());
             gate.apply(effect.entries());
         }
@@ -696,13 +705,13 @@ final class Replica extends ReplicaLoop {
         }
 
         @Override
-        public void applied(long index, long nextDeadline, List<LogEntry> entries) {
-
+        public void applied(long index, long deadline, List<LogEntry> entries) {
             postHere(() -> {
                 boolean settles = !context.settles(continuing) && context.settles(index);
                 continuing = ended ? continuing : index;
                 // A change is in force only when the new voters have committed an entry, so an empty one is due.
-                batcher.applied(index, context.settles(index) ? nextDeadline : 0, entries);
+                nextDeadline = context.settles(index) ? deadline : 0;
+                batcher.applied(index, nextDeadline, entries);
                 step(new Event.Applied(index));
                 if (!replayed && index >= context.opened().tail().index()) {
                     replayed = true;

@@ -49,12 +49,13 @@ final class StructureSamples {
         }
     }
 
-    /** Once a second. */
-    void tick(long index) {
+    /** Once a second, until it returns true: then the state at {@code index} has its sample. */
+    boolean tick(long index) {
         if (index == indexAtTick && index != sampledIndex && rested(idleAt)) {
             idleAt = sample(index);
         }
         indexAtTick = index;
+        return index == sampledIndex;
     }
 
     private boolean rested(long since) {

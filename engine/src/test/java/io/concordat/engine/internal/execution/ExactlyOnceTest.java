@@ -227,7 +227,7 @@ class ExactlyOnceTest {
         Session session = new Session(
                 TestGroup.client("a").session(), TestGroup.client("a").key(), 5, 0);
         MerkleState state = new MerkleState();
-        new Sessions(state, Limits.DEFAULTS, new StateQuota(state, StateQuota.Bounds.of(Settings.NONE)))
+        new Sessions(state, Limits.DEFAULTS, new StateQuota(state, StateQuota.Bounds.of(Settings.NONE, 0)))
                 .open(session, 10);
         assertThat(session.next).isEqualTo(1);
         assertThat(session.deadline).isEqualTo(15);

@@ -64,8 +64,15 @@ class FastCommandTest {
         try {
             FixedEpoch epochs = new FixedEpoch(setup);
             OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
-            NodeParts node =
-                    new NodeParts(setup, epochs, null, stage.newLoop("read"), null, new CryptoCounters(), reason -> {});
+            NodeParts node = new NodeParts(
+                    setup,
+                    epochs,
+                    null,
+                    stage.newLoop("read"),
+                    null,
+                    new CryptoCounters(),
+                    new SharedByGroups(setup.runtime()),
+                    reason -> {});
             ReplicaContext home = new ReplicaContext(new GroupParts(node, opened), opened.start());
             machines.clear();
             return new Applier(home, opened.start(), new Routes(Limits.DEFAULTS), new Unheard());

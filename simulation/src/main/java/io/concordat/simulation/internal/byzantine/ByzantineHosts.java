@@ -207,6 +207,12 @@ public final class ByzantineHosts {
             return correct.catchUpIndex();
         }
 
+        /** Attacks have timers of their own. */
+        @Override
+        public long idleNanos() {
+            return 0;
+        }
+
         @Override
         public void keepLogAfter(long index) {
             correct.keepLogAfter(index);

@@ -1,0 +1,110 @@
+package io.concordat.change.internal;
+
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.config.Settings;
+import io.concordat.config.Settings.Units;
+import java.math.BigInteger;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The bounds of one group's state, in bytes of memory that its entries are estimated to take. */
+public record GroupLimits(long state, long perClient) {
+    public static final String STATE = "limits.state-bytes";
+    public static final String PER_CLIENT = "limits.state-bytes-per-client";
+    /** Groups that have another bound than {@link #STATE}, as {@code main=64MiB,ledger=1GiB}. */
+    public static final String BY_GROUP = "limits.state-by-group";
+
+    /** The heap that a further group takes beside its state. */
+    public static final long OF_AN_EMPTY_GROUP = 128 << 10;
+
+    /** No file and no configuration can hold these keys. */
+    private static final String OF_NUMBER = "epoch.state-bytes.";
+
+    private static final String PENDING_OF_NODE = "epoch.pending-bytes-of-node";
+    private static final long LEAST = 1L << 20;
+    private static final long MOST = 64L << 30;
+
+    /** For a group without a bound of its own. */
+    public static GroupLimits usual(Settings settings) {
+        return new GroupLimits(settings.bytes(STATE, "256MiB"), settings.bytes(PER_CLIENT, "128MiB"));
+    }
+
+    /** From the agreed settings. */
+    public static GroupLimits of(Settings agreed, String group) {
+        Long own = byGroup(agreed).get(group);
+        return own == null ? usual(agreed) : usual(agreed).scaledTo(own);
+    }
+
+    /** From the settings with which the engine runs an epoch: see {@link #numbered}. */
+    public static GroupLimits of(Settings ofEpoch, int group) {
+        long own = ofEpoch.bytes(OF_NUMBER + group, "0B");
+        return own == 0 ? usual(ofEpoch) : usual(ofEpoch).scaledTo(own);
+    }
+
+    /** One client key keeps its part of the state. */
+    public GroupLimits scaledTo(long otherState) {
+        BigInteger share = BigInteger.valueOf(Math.min(perClient, state))
+                .multiply(BigInteger.valueOf(otherState))
+                .divide(BigInteger.valueOf(state));
+        return new GroupLimits(otherState, Math.max(LEAST, share.longValueExact()));
+    }
+
+    /** The value of {@link #BY_GROUP}. Throws {@link IllegalArgumentException} if it is malformed. */
+    public static SortedMap<String, Long> byGroup(Settings agreed) {
+        TreeMap<String, Long> bounds = new TreeMap<>();
+        String text = agreed.text(BY_GROUP, "");
+        for (String entry : text.isBlank() ? new String[0] : text.split(",", -1)) {
+            String[] parts = entry.split("=", -1);
+            long bytes = parts.length == 2 ? Units.bytes(parts[1].strip()) : 0;
+            if (bytes < LEAST || bytes > MOST || bounds.put(parts[0].strip(), bytes) != null) {
+                throw new IllegalArgumentException(BY_GROUP + " has '" + entry.strip()
+                        + "'; expected each group once, with 1MiB to 64GiB, as in main=64MiB,ledger=1GiB");
+            }
+        }
+        return bounds;
+    }
+
+    /**
+     * {@code next} with a lower usual bound, so that its groups need no more heap than {@code groupsBefore} did. Groups
+     * with a bound of their own keep it.
+     */
+    public static Configuration dividedAmong(Configuration next, int groupsBefore) {
+        int own = byGroup(next.settings()).size();
+        int added = next.groups().size() - groupsBefore;
+        GroupLimits before = usual(next.settings());
+        long room = before.state * (groupsBefore - own) - added * OF_AN_EMPTY_GROUP;
+        GroupLimits divided =
+                before.scaledTo(Math.max(1, room / Math.max(1, next.groups().size() - own) / LEAST) * LEAST);
+        TreeMap<String, String> values = new TreeMap<>(next.settings().values());
+        values.put(STATE, divided.state / LEAST + "MiB");
+        values.put(PER_CLIENT, divided.perClient / LEAST + "MiB");
+        return next.withSettings(Settings.of(values));
+    }
+
+    /** The agreed settings, and the bounds of single groups by the numbers that execution knows them by. */
+    static Settings numbered(Configuration configuration) {
+        Map<String, Long> bounds = byGroup(configuration.settings());
+        TreeMap<String, String> values = new TreeMap<>(configuration.settings().values());
+        for (GroupDefinition group : configuration.groups()) {
+            Long own = bounds.get(group.name());
+            if (own != null) {
+                values.put(OF_NUMBER + group.id(), own + "B");
+            }
+        }
+        return Settings.of(values);
+    }
+
+    /** {@code ofEpoch}, for a node whose groups together may hold only {@code bytes} of pending requests. */
+    public static Settings withPendingOfNode(Settings ofEpoch, long bytes) {
+        TreeMap<String, String> values = new TreeMap<>(ofEpoch.values());
+        values.put(PENDING_OF_NODE, bytes + "B");
+        return Settings.of(values);
+    }
+
+    /** 0 if each group has a bound of its own. */
+    public static long pendingOfNode(Settings ofEpoch) {
+        return ofEpoch.bytes(PENDING_OF_NODE, "0B");
+    }
+}

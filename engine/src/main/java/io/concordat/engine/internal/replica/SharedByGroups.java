@@ -1,0 +1,45 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.engine.HostSetup;
+import io.concordat.runtime.Budget;
+import io.concordat.runtime.HostRuntime;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The threads and the memory that the groups of a node share, so that a further group costs little. Thread-safe. */
+public final class SharedByGroups {
+    /** So many groups beside the first have threads of their own. Further ones use the same loops for protocols. */
+    private static final int WITH_THREADS = 4;
+
+    private final HostRuntime runtime;
+    private final Map<Integer, Loop> protocolLoops = new TreeMap<>();
+    private final TreeMap<Long, Budget> pendingByEpoch = new TreeMap<>();
+
+    SharedByGroups(HostRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    synchronized Loop protocolLoop(int group, String name) {
+        int slot = group == 0 ? 0 : 1 + Math.floorMod(group - 1, WITH_THREADS);
+        return protocolLoops.computeIfAbsent(slot, same -> runtime.newLoop(name));
+    }
+
+    /** For calls of a state machine. One that blocks must not hold up another group. */
+    Loop machineLoop(int group, String name) {
+        return group <= WITH_THREADS ? runtime.newLoop(name) : runtime.newPooledLoop(name);
+    }
+
+    /** What one group may hold for clients in the epoch of {@code setup}. */
+    synchronized Budget pending(HostSetup setup) {
+        long ofNode = GroupLimits.pendingOfNode(setup.settings());
+        if (ofNode == 0) {
+            return new Budget(setup.limits().pendingBytes());
+        }
+        long epoch = setup.genesis().epoch();
+        // Groups differ by one epoch at most.
+        pendingByEpoch.headMap(epoch - 1).clear();
+        return pendingByEpoch.computeIfAbsent(epoch, same -> new Budget(ofNode)).part();
+    }
+}
