@@ -14,10 +14,11 @@ javac -proc:none -cp "$CLASSES" -d "$WORK" "$ROOT/acceptance/ManyGroups.java" ||
 
 # start GROUPS: with main, and waits until every member is ready
 start() {
-  local node
+  local node names
   DIR="$WORK/c$1"
+  names=$(seq -f 'g%g' -s , 1 $(($1 - 1)))
   "$CONCORDAT" init "$DIR" --protocol "${PROTOCOL:-raft}" --base-port "$(free_base_port)" --set jvm.heap=2GiB \
-    --set "groups=$(seq -f 'g%g' -s , 1 $(($1 - 1)))" > /dev/null || return 1
+    ${names:+--set "groups=$names"} > /dev/null || return 1
   for node in $(seq "$NODES"); do
     java -Xmx2g -cp "$CLASSES" ManyGroups member "$DIR/node-$node" $(($1 - 1)) > "$STATE/$1-$node.log" 2>&1 &
     PIDS[node]=$!

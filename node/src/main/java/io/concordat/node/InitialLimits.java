@@ -1,9 +1,12 @@
 package io.concordat.node;
 
+import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.HeapBudget;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The limits that init writes unless they were chosen. They are written and are no new defaults, because nodes and
@@ -11,6 +14,13 @@ import java.util.SortedMap;
  */
 final class InitialLimits {
     private static final String CHANGES = "changes.kept-bytes";
+    /** The bundle has room for the header of a command, such as the name of its service. */
+    private static final Map<String, String> LARGE_COMMANDS = Map.of(
+            "limits.bundle-bytes", "1540KiB",
+            "limits.client-frame-bytes", "2MiB",
+            "limits.session-pending-bytes", "2MiB");
+
+    private static final long QUEUE_OF_LARGE_COMMANDS = 12 << 20;
 
     private InitialLimits() {}
 
@@ -34,5 +44,17 @@ final class InitialLimits {
         long changes = groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), heap / 2) : 0;
         agreed.putAll(HeapBudget.fitting(agreed, groups, heap - changes));
         HeapBudget.check(Settings.of(agreed), groups, heap);
+        allowLargeCommands(agreed);
+    }
+
+    /** Commands of 1.5 MiB, unless a limit that they depend on was chosen, or a small heap has reduced one. */
+    private static void allowLargeCommands(Map<String, String> agreed) {
+        Limits limits = ConfigKeys.limits(Settings.of(new TreeMap<>(agreed)));
+        boolean room = Math.min(limits.pendingBytes(), limits.receivingBytes()) >= QUEUE_OF_LARGE_COMMANDS
+                && limits.peerFrameBytes() >= Limits.DEFAULTS.peerFrameBytes()
+                && limits.connectionOutboundBytes() >= Limits.DEFAULTS.connectionOutboundBytes();
+        if (room && LARGE_COMMANDS.keySet().stream().noneMatch(agreed::containsKey)) {
+            agreed.putAll(LARGE_COMMANDS);
+        }
     }
 }
