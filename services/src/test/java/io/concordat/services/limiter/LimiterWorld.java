@@ -135,17 +135,21 @@ final class LimiterWorld {
         }
 
         Call call(long cost) {
+            return call(NAME, cost);
+        }
+
+        Call call(String name, long cost) {
             Call call = new Call();
             call.cost = cost;
             call.asked = now;
             call.arrives = now + oneWay;
             calls.add(call);
-            Verdict here = decider.decideHere(NAME, cost);
+            Verdict here = decider.decideHere(name, cost);
             if (here != null) {
                 answer(call, here, -1);
                 return call;
             }
-            CompletableFuture<Verdict> asked = decider.ask(NAME, cost);
+            CompletableFuture<Verdict> asked = decider.ask(name, cost);
             CompletableFuture<Void> unused = asked.thenAccept(verdict -> answer(call, verdict, admittedByGroupAt));
             at(now + Decider.PATIENCE_NANOS, () -> {
                 if (asked.cancel(false) && call.verdict == null) {

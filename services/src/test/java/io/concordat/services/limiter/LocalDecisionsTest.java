@@ -50,6 +50,20 @@ class LocalDecisionsTest {
     }
 
     @Test
+    void aCallerThatWaitsForEachNewNameFindsAllOfThemReservedInItsSecondRound() {
+        LimiterWorld world = new LimiterWorld(3, DAILY);
+        world.direct.store("*", RateLimit.of(2_000, Duration.ofSeconds(1))).join();
+        Client client = world.client(100 * MILLI);
+        for (int name = 0; name < 100; name++) {
+            client.call("n" + name, 1);
+            world.runUntil(world.now + 500 * MILLI);
+        }
+        for (int name = 0; name < 100; name++) {
+            assertThat(client.call("n" + name, 1).verdict).as("name %d", name).isEqualTo(Verdict.ADMITTED);
+        }
+    }
+
+    @Test
     void aLoweredLimitHoldsOnceTheReservationIsRenewed() {
         LimiterWorld world = new LimiterWorld(3, RateLimit.of(1_000_000, Duration.ofHours(1)));
         Client client = world.client(MILLI);

@@ -12,6 +12,7 @@ import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Take;
 import io.concordat.services.limiter.Verdict;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,10 @@ public final class Decider {
     public static final long PATIENCE_NANOS = WatchedLink.SILENCE_NANOS;
 
     private static final long SWEEP_NANOS = Tokens.USABLE_NANOS / 8;
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long IDLE_WHILE_WARMING_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /** Names that are used only once must not multiply the renewals without a bound. */
+    private static final int MAX_WARMING_NAMES = 20_000;
 
     private final WatchedLink link;
     private final NameLimit nameLimit;
@@ -32,6 +37,7 @@ public final class Decider {
     private final Renewer renewer;
     private final ConcurrentHashMap<String, Tokens> names = new ConcurrentHashMap<>();
     private long swept;
+    private volatile long newNameAt;
     private volatile boolean closed;
 
     /**
@@ -47,6 +53,7 @@ public final class Decider {
         this.clock = clock;
         this.renewer = new Renewer(this.link, holder, clock, wake);
         this.swept = clock.getAsLong();
+        this.newNameAt = swept;
     }
 
     /** Null if the group must decide: see {@link #ask}. */
@@ -76,7 +83,9 @@ public final class Decider {
         if (!nameLimit.allows(whole)) {
             throw new IllegalArgumentException(nameLimit.explain(ErrorCode.MALFORMED, whole));
         }
-        return new Tokens(whole, clock.getAsLong(), renewer::add);
+        long now = clock.getAsLong();
+        newNameAt = now;
+        return new Tokens(whole, now, renewer::add);
     }
 
     /** Fails with {@link IllegalStateException} if the name has no limit. Cancel it to give up. */
@@ -152,7 +161,11 @@ public final class Decider {
             });
         } else if (now - swept > SWEEP_NANOS) {
             swept = now;
-            names.values().removeIf(tokens -> tokens.maintain(now));
+            // A caller that waits for each new name returns late to the earlier ones. If those were given back
+            // meanwhile, it would stay slow for ever.
+            boolean warming = now - newNameAt < PATIENCE_NANOS && names.size() <= MAX_WARMING_NAMES;
+            long idleNanos = warming ? IDLE_WHILE_WARMING_NANOS : IDLE_NANOS;
+            names.values().removeIf(tokens -> tokens.maintain(now, idleNanos));
         }
         boolean sent = renewer.sendSome(clock.getAsLong());
         // While names are in use, an outage is noticed before a caller has to wait for it.

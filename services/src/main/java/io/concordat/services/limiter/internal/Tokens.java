@@ -26,7 +26,6 @@ final class Tokens {
     private static final long MAX_ROUND_NANOS = TTL_NANOS / 4;
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MAX_WANTED = 1L << 60;
     /** Without leases, a few clients could reserve all of a smaller burst. */
     private static final long SMALL_BURST = 128;
@@ -144,9 +143,9 @@ final class Tokens {
         return retired;
     }
 
-    /** Renews a reservation before it ends, or returns an idle one. Returns whether it has retired. */
-    synchronized boolean maintain(long now) {
-        if (now - usedAt > IDLE_NANOS && tokens.get() >= granted) {
+    /** Renews a reservation before it ends, or returns one unused for {@code idleNanos}. True if it has retired. */
+    synchronized boolean maintain(long now, long idleNanos) {
+        if (now - usedAt > idleNanos && tokens.get() >= granted) {
             CompletableFuture<Void> unused = giveBack(now);
             return retire();
         }
