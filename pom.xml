@@ -53,6 +53,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <corretto.version>2.5.0</corretto.version>
     <protobuf.version>4.36.2</protobuf.version>
     <!-- Generated code runs with protobuf 3 and 4 only if it is generated and compiled with 3 (ADR "Shared libraries"). -->
     <protoc.version>3.21.12</protoc.version>
@@ -208,6 +209,12 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.cryptools</groupId>
+        <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+        <version>${corretto.version}</version>
+        <classifier>linux-x86_64</classifier>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

@@ -1,6 +1,7 @@
 package io.concordat.crypto;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.crypto.internal.NativeKey;
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.LongAdder;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
@@ -20,6 +21,7 @@ public interface Signer {
 
         private final byte[] seed;
         private final byte[] publicKey = new byte[Ed25519.PUBLIC_KEY_SIZE];
+        private final NativeKey fast;
         private final LongAdder signatures = new LongAdder();
 
         /** {@code seed}: the 32 secret bytes of RFC 8032; they are copied. */
@@ -28,6 +30,7 @@ public interface Signer {
                 throw new IllegalArgumentException("an Ed25519 seed has 32 bytes, not " + seed.length());
             }
             this.seed = seed.toArray();
+            this.fast = NativeKey.ofSeed(seed);
             Ed25519.generatePublicKey(this.seed, 0, publicKey, 0);
         }
 
@@ -45,6 +48,12 @@ public interface Signer {
 
         @Override
         public Bytes sign(Bytes message) {
+            signatures.increment();
+            byte[] signature = fast.sign(message);
+            return Bytes.wrap(signature == null ? signInJava(message) : signature);
+        }
+
+        private byte[] signInJava(Bytes message) {
             byte[] signature = new byte[SIGNATURE_LENGTH];
             // With the public key given, signing costs one scalar multiplication instead of two.
             Ed25519.sign(
@@ -57,8 +66,7 @@ public interface Signer {
                     message.length(),
                     signature,
                     0);
-            signatures.increment();
-            return Bytes.wrap(signature);
+            return signature;
         }
 
         public long signatures() {

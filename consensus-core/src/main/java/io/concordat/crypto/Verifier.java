@@ -2,6 +2,7 @@ package io.concordat.crypto;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.crypto.internal.NativeKey;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,8 +40,10 @@ public interface Verifier {
         /** The group's order, 2^252 + 27742317777372353535851937790883648493. */
         private static final Bytes ORDER = order();
 
-        private final ConcurrentMap<Bytes, Optional<PublicPoint>> points = new ConcurrentHashMap<>();
+        private final ConcurrentMap<Bytes, Optional<ValidKey>> keys = new ConcurrentHashMap<>();
         private final LongAdder verifications = new LongAdder();
+
+        private record ValidKey(PublicPoint point, NativeKey fast) {}
 
         @Override
         public boolean verify(Bytes publicKey, Bytes message, Bytes signature) {
@@ -49,14 +52,17 @@ public interface Verifier {
                     || !canonical(signature)) {
                 return false;
             }
-            PublicPoint point = point(publicKey);
-            if (point == null) {
+            ValidKey key = decoded(publicKey);
+            if (key == null) {
                 return false;
             }
             verifications.increment();
+            if (key.fast().confirms(message, signature)) {
+                return true;
+            }
             byte[] text = message.backingOffset() == 0 ? message.backingArray() : message.toArray();
             byte[] proof = signature.backingArray();
-            return Ed25519.verify(proof, signature.backingOffset(), point, text, 0, message.length());
+            return Ed25519.verify(proof, signature.backingOffset(), key.point(), text, 0, message.length());
         }
 
         public long verifications() {
@@ -64,14 +70,15 @@ public interface Verifier {
         }
 
         /** Decoded keys are cached: decoding costs about as much as a verification, and there are few keys. */
-        private @Nullable PublicPoint point(Bytes key) {
-            Optional<PublicPoint> known = points.get(key);
+        private @Nullable ValidKey decoded(Bytes key) {
+            Optional<ValidKey> known = keys.get(key);
             if (known == null) {
-                known = Optional.ofNullable(Ed25519.validatePublicKeyFullExport(key.toArray(), 0));
-                if (points.size() >= KEYS) {
-                    points.clear();
+                known = Optional.ofNullable(Ed25519.validatePublicKeyFullExport(key.toArray(), 0))
+                        .map(point -> new ValidKey(point, NativeKey.ofPublicKey(key)));
+                if (keys.size() >= KEYS) {
+                    keys.clear();
                 }
-                points.put(key.compact(), known);
+                keys.put(key.compact(), known);
             }
             return known.orElse(null);
         }

@@ -1,0 +1,65 @@
+package io.concordat.crypto.internal;
+
+import io.concordat.runtime.internal.OwnedThreads;
+import java.security.GeneralSecurityException;
+import java.security.Provider;
+import java.security.Signature;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Amazon Corretto Crypto Provider, if the program has it on its class path. It is not installed in the JVM. Loading
+ * takes as long as hundreds of signatures, so it begins in the background once a program has shown that it needs many.
+ */
+public final class NativeProvider {
+    /** The system property that keeps the provider unused when it is {@code false}. */
+    public static final String PROPERTY = "concordat.native-signatures";
+
+    private static final Logger LOG = LoggerFactory.getLogger(NativeProvider.class);
+    private static final String CLASS = "com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider";
+    private static final int WORTH_LOADING = 100;
+    private static final AtomicInteger USES = new AtomicInteger();
+
+    private static volatile @Nullable Provider loaded;
+
+    private NativeProvider() {}
+
+    /** Counts one use. Null until the provider is loaded, and for ever if it cannot be. */
+    static @Nullable Provider forUse() {
+        Provider known = loaded;
+        if (known == null && USES.get() < WORTH_LOADING && USES.incrementAndGet() == WORTH_LOADING && wanted()) {
+            new OwnedThreads()
+                    .create("concordat-load-signatures", NativeProvider::load)
+                    .start();
+        }
+        return known;
+    }
+
+    /** Loads the provider on this thread, and returns whether it is used from now on. */
+    public static synchronized boolean load() {
+        if (loaded == null && wanted()) {
+            try {
+                Class<?> type = Class.forName(CLASS);
+                Provider provider = (Provider) type.getField("INSTANCE").get(null);
+                Object error = type.getMethod("getLoadingError").invoke(provider);
+                if (error != null) {
+                    throw new GeneralSecurityException(error.toString());
+                }
+                // Waits for the provider's tests of itself.
+                Signature unused = Signature.getInstance("Ed25519", provider);
+                loaded = provider;
+                LOG.info("signatures use native code: {}", provider.getInfo());
+            } catch (ReflectiveOperationException | GeneralSecurityException | LinkageError | RuntimeException e) {
+                LOG.info("signatures use Bouncy Castle, because the native provider does not load: {}", e.toString());
+            }
+        }
+        return loaded != null;
+    }
+
+    private static boolean wanted() {
+        return !"false".equals(System.getProperty(PROPERTY))
+                && NativeProvider.class.getResource("/" + CLASS.replace('.', '/') + ".class") != null;
+    }
+}
