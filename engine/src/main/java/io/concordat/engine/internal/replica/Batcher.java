@@ -20,8 +20,7 @@ import java.util.TreeMap;
  * <p>A leader proposes batches; while leadership is transferred they wait. Where every member takes bundles, a member
  * that does not lead notifies its protocol that a client waits.
  *
- * <p>Batches grow with the load and never wait for a timer: while {@link #UNSYNCED} proposals are not yet synced, only
- * a full batch follows.
+ * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds the next one back, only a full batch follows.
  */
 final class Batcher {
     private static final int UNSYNCED = 2;
@@ -40,6 +39,7 @@ final class Batcher {
     private final FairQueue queue = new FairQueue();
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
+    private final BatchPace pace = new BatchPace();
     private long lastProposal;
     private boolean refusesWrites;
     private Effect.Intake intake = Effect.Intake.OPEN;
@@ -103,12 +103,16 @@ final class Batcher {
         boolean due = deadlines.due(protocol.proposableTime(now));
         while (leads() && intake.taken() && protocol.proposable()) {
             boolean full = queue.bytes() >= batchBytes;
-            boolean room = progress.unsyncedProposals() < (full ? MAX_UNSYNCED : UNSYNCED);
+            boolean room = full
+                    ? progress.unsyncedProposals() < MAX_UNSYNCED
+                    : progress.unsyncedProposals() < UNSYNCED
+                            && pace.allows(now, progress.handed().index());
             List<Entry> batch = room ? nextBatch() : List.of();
             if (batch.isEmpty() && !due) {
                 return;
             }
             long id = ++lastProposal;
+            pace.proposed(now);
             if (!batch.isEmpty()) {
                 proposed.put(id, batch);
             }
@@ -169,6 +173,7 @@ final class Batcher {
 
     void accepted(Effect.Accepted accepted) {
         proposed.remove(accepted.proposalId());
+        pace.accepted(accepted.index());
         deadlines.accepted(accepted.proposalId(), accepted.index());
     }
 
@@ -189,6 +194,7 @@ final class Batcher {
     /** Called when {@link ReplicaLoop#role} returns the new role. Within a step. */
     void roleChanged(Effect.RoleChanged before) {
         Effect.RoleChanged now = replica.role();
+        pace.leaderChanged();
         if (context.everyMember()) {
             passOn();
         } else if (before.role().leads() && (!leads() || now.term() != before.term())) {
