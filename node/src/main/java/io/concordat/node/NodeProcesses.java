@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The nodes of one cluster directory as background processes of this machine. They outlive the
@@ -319,7 +320,7 @@ public final class NodeProcesses {
 
         /** Options of the JVM for a heap of {@code heapBytes}. */
         public static List<String> options(long heapBytes) {
-            return List.of(
+            List<String> memory = List.of(
                     "-Xms" + heapBytes,
                     "-Xmx" + heapBytes,
                     // Buffers of connections; by default as much again as the heap.
@@ -335,6 +336,10 @@ public final class NodeProcesses {
                     "-XX:-G1UseAdaptiveIHOP",
                     "-XX:InitiatingHeapOccupancyPercent=60",
                     "-XX:+ExitOnOutOfMemoryError");
+            return Stream.concat(
+                            memory.stream(),
+                            CompilerOptions.of(Runtime.getRuntime().availableProcessors()).stream())
+                    .toList();
         }
 
         /**
