@@ -3,6 +3,7 @@ package io.concordat.engine.internal.replica;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.change.Configuration;
@@ -18,6 +19,8 @@ import io.concordat.transport.wire.ClientWire;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +32,7 @@ public final class NodeAdministration {
     private final HostedGroups groups;
     private final NodeParts node;
     private final ChangeReadiness readiness;
+    private final AtomicReference<@Nullable Hash> audited = new AtomicReference<>();
     private final Budget open = new Budget(OPEN_REQUESTS);
 
     interface Operation {
@@ -39,6 +43,14 @@ public final class NodeAdministration {
         this.groups = groups;
         this.node = groups.node();
         this.readiness = new ChangeReadiness(groups);
+    }
+
+    /** A change that waits for a learner asks several times a second. */
+    private void audit(Bytes key, Configuration next) {
+        Hash request = Hash.of(key, next.digest().bytes());
+        if (!request.equals(audited.getAndSet(request))) {
+            LOG.info("Audit: the key {} asks for {}, and this node is ready", key.toHex(), next);
+        }
     }
 
     /** Returns false if {@code frame} is no such operation. */
@@ -64,10 +76,7 @@ public final class NodeAdministration {
                 case NodeOperations.READY -> {
                     Proposal proposal = ByteReader.all(frame.joinedPayload(), Proposal::decode);
                     Operation sign = () -> readiness.sign(proposal).thenApply(ready -> {
-                        LOG.info(
-                                "Audit: the key {} asks for {}, and this node is ready",
-                                client.clientKey().toHex(),
-                                proposal.next());
+                        audit(client.clientKey(), proposal.next());
                         return ready.encode(new ByteWriter(80)).toBytes();
                     });
                     forAdministratorsAndInvited(answer, proposal.next(), sign);
