@@ -3,13 +3,21 @@
 # A script that ends early leaves no bench behind.
 trap 'kill $(jobs -p) 2> /dev/null; tidy_up' EXIT
 
+# All nodes share this machine. On few cores, a starting node would get no CPU beside a bench at full speed and the
+# optimising compilers of the others.
+if [ "$(nproc)" -le 4 ]; then
+  export CONCORDAT_NODE_OPTIONS=${CONCORDAT_NODE_OPTIONS:--XX:TieredStopAtLevel=1}
+  BENCH_OPTIONS=-XX:TieredStopAtLevel=1
+  RATE=${RATE:-40}
+fi
+
 c() { "$CONCORDAT" "$@" --cluster "$DIR" --timeout 60s -o json; }
 
 # begin_load NAME: a bench that runs until end_load; its pid is LOAD. RATE limits it to so many operations a second.
 begin_load() {
   rm -f "$WORK/over"
-  "$CONCORDAT" bench --cluster "$DIR" --service counter --sessions 4 --outstanding 32 --warmup "${WARMUP}s" \
-    --rate "${RATE:-0}" --duration 10m --until "$WORK/over" --timeout 30s -o json > "$STATE/$1.bench" &
+  CONCORDAT_JAVA_OPTIONS=${BENCH_OPTIONS:-} "$CONCORDAT" bench --cluster "$DIR" --service counter --sessions 4 --outstanding 32 \
+    --warmup "${WARMUP}s" --rate "${RATE:-0}" --duration 10m --until "$WORK/over" --timeout 30s -o json > "$STATE/$1.bench" &
   LOAD=$!
   sleep $((WARMUP + 3))
 }
