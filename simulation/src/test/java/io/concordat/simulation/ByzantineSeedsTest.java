@@ -24,7 +24,7 @@ class ByzantineSeedsTest {
                 .faults("none")
                 .time(Duration.ofSeconds(4))
                 // A false transfer needs a replica that asks for slots, which not every seed has.
-                .seeds(1, kind == ByzantineKind.FALSE_TRANSFER ? 6 : 2)
+                .seeds(1, kind == ByzantineKind.FALSE_TRANSFER ? 6 : Seeds.last(1, 2))
                 .run();
         report.orThrow();
         Counts counts = report.byzantine().byBehaviour().get(kind.word());
@@ -41,14 +41,14 @@ class ByzantineSeedsTest {
         List<ByzantineBehaviour> all = ByzantineHosts.parse("all");
         with(1, all)
                 .time(Duration.ofSeconds(4))
-                .seeds(1, Seeds.last(4, 8))
+                .seeds(1, Seeds.last(2, 8))
                 .run()
                 .orThrow();
         Simulation.of(new PbftFactory())
                 .nodes(7)
                 .byzantine(2, all)
                 .time(Duration.ofSeconds(3))
-                .seeds(1, 2)
+                .seeds(1, Seeds.last(1, 2))
                 .run()
                 .orThrow();
     }

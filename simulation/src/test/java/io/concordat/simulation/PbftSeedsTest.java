@@ -13,13 +13,14 @@ import org.junit.jupiter.api.Test;
  * PBFT under all faults, without Byzantine replicas. To replay a failed seed: {@code sim --protocol pbft --seed S
  * --trace}.
  */
+@Tag("seeds")
 class PbftSeedsTest {
     @Test
     void fourReplicasKeepEveryPromiseUnderAllFaults() {
         Simulation.of(new PbftFactory())
                 .nodes(4)
                 .time(Duration.ofSeconds(10))
-                .seeds(1, 8)
+                .seeds(1, Seeds.last(4, 8))
                 .run()
                 .orThrow();
     }
@@ -29,7 +30,7 @@ class PbftSeedsTest {
         Simulation.of(new PbftFactory())
                 .nodes(7)
                 .time(Duration.ofSeconds(5))
-                .seeds(1, 2)
+                .seeds(1, Seeds.last(1, 2))
                 .run()
                 .orThrow();
     }
@@ -62,7 +63,7 @@ class PbftSeedsTest {
                 .settings(Settings.of(Map.of("pbft.checkpoint-interval", "64")))
                 .faults("wipe")
                 .time(Duration.ofSeconds(3))
-                .seeds(1, 4)
+                .seeds(1, Seeds.last(1, 4))
                 .run()
                 .orThrow();
     }

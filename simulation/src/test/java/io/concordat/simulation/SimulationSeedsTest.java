@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class SimulationSeedsTest {
     @Test
     void threeReplicasKeepEveryPromiseUnderAllFaults() {
-        SimulationReport report = Simulation.of(new RaftFactory()).seeds(1, 40).run();
+        SimulationReport report =
+                Simulation.of(new RaftFactory()).seeds(1, Seeds.last(20, 40)).run();
 
         report.orThrow();
         assertThat(report.faults().fired().keySet())
@@ -25,7 +26,7 @@ class SimulationSeedsTest {
     void fiveReplicasKeepEveryPromiseUnderAllFaults() {
         Simulation.of(new RaftFactory())
                 .nodes(5)
-                .seeds(1, Seeds.last(4, 10))
+                .seeds(1, Seeds.last(2, 10))
                 .run()
                 .orThrow();
     }
@@ -35,7 +36,7 @@ class SimulationSeedsTest {
     void smallClientsAreServedBesideFloodsAndSlowReaders() {
         Simulation.of(new RaftFactory())
                 .faults("client-flood,slow-reader")
-                .seeds(1, Seeds.last(4, 15))
+                .seeds(1, Seeds.last(2, 15))
                 .run()
                 .orThrow();
     }

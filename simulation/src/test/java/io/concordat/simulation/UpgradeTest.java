@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator changes limits and the version of the state machine on all nodes, while clients and machines fail. */
 class UpgradeTest {
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void replicasStayEqual(String protocol) {

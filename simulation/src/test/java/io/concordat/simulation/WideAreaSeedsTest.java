@@ -6,9 +6,11 @@ import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Machines with a round trip of 300 ms and 2 MiB/s between any two of them. */
+@Tag("seeds")
 class WideAreaSeedsTest {
     private static Simulation far(ProtocolFactory protocol, int nodes) {
         return Simulation.of(protocol).nodes(nodes).distance(Duration.ofMillis(150), 2 << 20);
@@ -46,6 +48,6 @@ class WideAreaSeedsTest {
     }
 
     private static void underAllFaults(ProtocolFactory protocol, int nodes) {
-        far(protocol, nodes).seeds(1, 10).run().orThrow();
+        far(protocol, nodes).seeds(1, Seeds.last(3, 10)).run().orThrow();
     }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class BlobFileCheckTest {
     }
 
     /** Of its tables RocksDB checks all: under a changed key the last record would be taken for one that was lost. */
+    @Tag("nightly")
     @Test
     void aLogWhoseLastRecordHasAnotherKeyIsNotOpened() throws IOException {
         Path whole = crashed(40, 20, 0);

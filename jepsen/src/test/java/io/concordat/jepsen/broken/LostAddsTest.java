@@ -33,6 +33,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class LostAddsTest {
     private static final int LOST = 5;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    @Tag("nightly")
     @Test
     void J1_losingTheLastFiveAddsBeforeTheKillIsRefuted(@TempDir Path directory) throws Exception {
         LosingWorkload workload = new LosingWorkload();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Locks on simulated clusters with all faults. Each invariant is shown to be able to fail. */
 @Tag("seeds")
 class LockSimulationTest {
-    private static final long SEEDS = Long.getLong("concordat.lock.seeds", Seeds.last(10, 40));
+    private static final long SEEDS = Long.getLong("concordat.lock.seeds", Seeds.last(5, 40));
     private static final Bytes X = Bytes.utf8("x");
     private static final Bytes Y = Bytes.utf8("y");
     private static final LockOwner A = new LockOwner(Bytes.utf8("session-of-alice"), Bytes.EMPTY);
