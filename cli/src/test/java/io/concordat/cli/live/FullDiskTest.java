@@ -81,6 +81,7 @@ class FullDiskTest {
             cluster.json("counter add x --timeout 30s").exits(0);
             Path filler = fill(disk, 40);
 
+            awaitAllFull(cluster);
             Map<String, Object> error = untilRefused(cluster);
             assertThat(error).containsEntry("error", "NO_SPACE");
             assertThat(cluster.json("health --timeout 1500ms").exits(3).object())
@@ -99,10 +100,18 @@ class FullDiskTest {
         }
     }
 
-    /**
-     * The watch looks four times a second: what slipped through before is taken back. While leaders whose disks are
-     * full hand over to each other there may be none to say why.
-     */
+    /** The watch looks four times a second. A write that is under way meanwhile may have an unknown outcome. */
+    private static void awaitAllFull(TestCluster cluster) {
+        for (int i = 0; i < 200; i++) {
+            if (cluster.json("status").exits(0).objects().stream()
+                    .allMatch(n -> String.valueOf(n.get("conditions")).contains("disk-full"))) {
+                return;
+            }
+        }
+        throw new AssertionError("not all nodes notice that the disk is down to its reserve");
+    }
+
+    /** While leaders whose disks are full hand over to each other there may be none to say why. */
     private static Map<String, Object> untilRefused(TestCluster cluster) {
         for (int i = 0; i < 20; i++) {
             Ran ran = cluster.json("counter add x 0 --timeout 1500ms");
