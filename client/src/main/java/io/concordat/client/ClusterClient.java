@@ -482,7 +482,7 @@ public final class ClusterClient implements AutoCloseable {
         Connection dialled = new Connection(node, this);
         connections.put(node, dialled);
         setup.dialer().dial(node, dialled);
-        loop.schedule(setup.timeouts().attempt(), () -> {
+        loop.schedule(setup.timeouts().attempt() * (errors.startsSlowly() ? 3 : 1), () -> {
             if (!dialled.open()) {
                 if (dialled.equals(connections.get(node))) {
                     errors.dialTimedOut();

@@ -19,6 +19,7 @@ final class ConnectionErrors {
     private List<Integer> voters = List.of();
     private int witnesses;
     private @Nullable Long dialTimedOutAt;
+    private boolean everOpened;
     private int tolerated;
     private final SortedMap<Integer, Failure> last = new TreeMap<>();
 
@@ -52,7 +53,13 @@ final class ConnectionErrors {
         return recent().size() == voters.size();
     }
 
+    /** Whether the first handshakes take too long. On a busy host, code that is not compiled yet needs seconds for them. */
+    boolean startsSlowly() {
+        return !everOpened && dialTimedOutAt != null;
+    }
+
     void opened(int node) {
+        everOpened = true;
         last.remove(node);
     }
 

@@ -126,6 +126,16 @@ class DeadlineTest {
     }
 
     @Test
+    void aClientConnectsAlthoughEveryHandshakeTakesLongerThanAnAttempt() {
+        world.nodes.handshakeNanos = ofSeconds(4).toNanos();
+        CompletableFuture<Outcome> outcome = group.submit(X);
+        world.runtime.run(ofSeconds(7));
+        world.nodes.execute(world.nodes.next());
+        world.settle();
+        assertThat(outcome).isCompletedWithValue(reply("x!"));
+    }
+
+    @Test
     void aQueryThatIsTooLongDoesNotReachTheConnection() {
         CompletableFuture<Outcome> outcome = group.query(new byte[2 << 20]);
         world.settle();

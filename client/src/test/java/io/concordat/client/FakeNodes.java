@@ -26,6 +26,7 @@ final class FakeNodes implements ClientDialer {
     final List<Integer> dialled = new ArrayList<>();
     String rejection = "";
     boolean opens = true;
+    long handshakeNanos = LATENCY;
 
     /** A frame that {@code wire}'s node has received and not answered. */
     record Arrived(Wire wire, Frame frame) {
@@ -108,7 +109,7 @@ final class FakeNodes implements ClientDialer {
     @Override
     public void dial(int node, Listener listener) {
         dialled.add(node);
-        runtime.later(LATENCY, () -> {
+        runtime.later(handshakeNanos, () -> {
             if (down.contains(node)) {
                 listener.closed("CONNECTION_LOST", "no such node");
             } else if (!rejection.isEmpty()) {
