@@ -128,7 +128,7 @@ class DeadlineTest {
     @Test
     void aClientConnectsAlthoughEveryHandshakeTakesLongerThanAnAttempt() {
         world.nodes.handshakeNanos = ofSeconds(4).toNanos();
-        CompletableFuture<Outcome> outcome = group.submit(X);
+        CompletableFuture<Outcome> outcome = group.within(ofSeconds(20)).submit(X);
         world.runtime.run(ofSeconds(7));
         world.nodes.execute(world.nodes.next());
         world.settle();
