@@ -83,7 +83,9 @@ final class ChangeFaults {
             // Each round of the change asks again, and must get the same answer.
             TreeMap<Long, Configuration> chosen = new TreeMap<>();
             unused = administrator.change(
-                    next -> chosen.computeIfAbsent(next.epoch(), epoch -> choices.changed(next, kind)), timeout);
+                    next -> chosen.computeIfAbsent(
+                            next.epoch(), epoch -> cluster.epochs.proposed(choices.changed(next, kind))),
+                    timeout);
         }
         if (random.chance(0.1)) {
             context.later(0, 60, administrator::kill);

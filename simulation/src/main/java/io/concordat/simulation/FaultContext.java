@@ -184,7 +184,7 @@ final class FaultContext {
     /**
      * The budget of faults, within which the cluster must stay safe and must recover afterwards. Crashes, network
      * faults and slow disks are free. A replica may only lose state while all others run with all their state, in the
-     * newest epoch. Byzantine replicas may always lose theirs, and use up the budget of the others.
+     * newest epoch, and are a quorum without it. Byzantine replicas may always lose theirs, and use up the budget of the others.
      */
     boolean mayLoseState(SimulatedNode node) {
         if (cluster.byzantine.contains(node.number)) {
@@ -195,7 +195,8 @@ final class FaultContext {
         }
         long settled = cluster.time.now() - ReplicaMonitor.SETTLING_NANOS;
         Roster roster = cluster.epochs.newest().roster();
-        return roster.voters().size() > 1
+        return roster.voters().size() > 2
+                && !cluster.epochs.mayShrinkToTwo()
                 && roster.members().stream()
                         .allMatch(member -> member.node() == node.number
                                 || cluster.find(member.node())

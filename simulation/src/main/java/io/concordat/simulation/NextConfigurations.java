@@ -150,6 +150,11 @@ final class NextConfigurations {
     private boolean tolerable(Roster roster) {
         int voters = roster.voters().size();
         int byzantine = cluster.plan.byzantineNodes;
+        // Two voters survive no state loss, and one that is not noticed yet cannot be refused.
+        if (voters <= 2
+                && cluster.nodes.stream().anyMatch(node -> node.disk.isCorrupt() || node.undetectedRollback())) {
+            return false;
+        }
         return !roster.byzantine() || (voters >= LEAST_PBFT_VOTERS && byzantine <= Quorum.byzantineFaults(voters));
     }
 

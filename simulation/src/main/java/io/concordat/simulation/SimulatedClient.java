@@ -18,6 +18,7 @@ import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -277,13 +278,19 @@ final class SimulatedClient {
 
     /** Passes on how many bytes {@code node} holds for clients, or -1. */
     void pendingBytes(int node, LongConsumer bytes) {
-        client().status(node, 0, Duration.ofSeconds(1))
-                .whenComplete((status, failure) -> bytes.accept(status == null ? -1 : status.getPendingBytes()));
+        status(node).whenComplete((status, failure) -> bytes.accept(status == null ? -1 : status.getPendingBytes()));
+    }
+
+    /** Fails for a node of an epoch that this client has yet to learn. */
+    private CompletableFuture<StatusReply> status(int node) {
+        return client().allMembers().contains(node)
+                ? client().status(node, 0, Duration.ofSeconds(1))
+                : CompletableFuture.failedFuture(new IllegalStateException("node " + node + " is not known yet"));
     }
 
     /** Compares the state root of {@code node} with those of others, and passes on its index, or -1. */
     void compareState(int node, LongConsumer index) {
-        client().status(node, 0, Duration.ofSeconds(1)).whenComplete((status, failure) -> {
+        status(node).whenComplete((status, failure) -> {
             if (status == null || status.getStateHash().isEmpty()) {
                 index.accept(-1L);
                 return;

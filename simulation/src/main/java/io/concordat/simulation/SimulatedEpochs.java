@@ -27,6 +27,7 @@ final class SimulatedEpochs {
     private final List<Consumer<Configuration>> listeners = new ArrayList<>();
     private long inForce;
     private int lastJoined;
+    private long lastWithTwoVoters;
 
     SimulatedEpochs(SimulatedCluster cluster, long seed) {
         this.cluster = cluster;
@@ -39,6 +40,19 @@ final class SimulatedEpochs {
     /** What group 0 has decided last. It may have no certificate yet. */
     Configuration newest() {
         return cluster.decisions.newest();
+    }
+
+    /** An administrator asks for {@code next}. */
+    Configuration proposed(Configuration next) {
+        if (next.roster().voters().size() <= 2) {
+            lastWithTwoVoters = Math.max(lastWithTwoVoters, next.epoch());
+        }
+        return next;
+    }
+
+    /** Whether a change may still take effect after which the cluster survives no state loss. */
+    boolean mayShrinkToTwo() {
+        return lastWithTwoVoters > newest().epoch();
     }
 
     /** The newest one that a correct node has learned. */

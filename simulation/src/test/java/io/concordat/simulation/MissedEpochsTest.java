@@ -2,6 +2,7 @@ package io.concordat.simulation;
 
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.ClusterMember;
 import java.util.Map;
@@ -107,6 +108,27 @@ class MissedEpochsTest {
         script.renew();
 
         script.until("it votes again", wiped::intact);
+        script.heals();
+    }
+
+    /** Its next crash could leave it in recovery for good, beside a voter that cannot be elected alone. */
+    @Test
+    void aWipedMemberDoesNotBecomeOneOfTwoVotersBeforeItHasRecovered() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft", 5, Map.of()), 1);
+        script.renew();
+        SimulatedNode wiped = script.cluster.node(script.leader().number % 5 + 1);
+        SimulatedNode dead = script.cluster.node(wiped.number % 5 + 1);
+        int fourth = dead.number % 5 + 1;
+        dead.crash();
+        wipe(wiped);
+        script.pass(2_000);
+
+        assertThatThrownBy(() -> script.change(next ->
+                        next.withoutMember(dead.number).withoutMember(fourth).withoutMember(fourth % 5 + 1)))
+                .hasMessageContaining("one of two voters");
+
+        assertThat(script.epoch()).isEqualTo(1);
+        dead.start();
         script.heals();
     }
 

@@ -94,10 +94,17 @@ final class ChangeReadiness {
         if (ChangeRules.needsAllVoters(present, next) && !proposal.unanimous()) {
             throw new StartRefused(ErrorCode.USAGE, "this change needs all voters, and does not ask for them");
         }
+        boolean oneOfTwo = next.roster().voters().size() == 2
+                && next.roster().voter(node.setup().self()).isPresent();
         for (GroupHost group : groups.all()) {
             String waiting = waiting(group, present);
             if (!waiting.isEmpty()) {
                 throw new StartRefused(ErrorCode.NOT_READY, "group " + group.name() + ": " + waiting);
+            }
+            // After a crash before the handover it would still be in recovery, which needs a leader without its vote.
+            if (oneOfTwo && group.conditions().all().containsKey(Condition.RECOVERY)) {
+                throw new StartRefused(
+                        ErrorCode.NOT_READY, "it must recover from its state loss before it is one of two voters");
             }
         }
         HostSetup setup = checked(next);
