@@ -205,14 +205,14 @@ public final class LargeState {
         try (ConcordatClient client = ConcordatClient.connect(directory.resolve("client.toml"))) {
             Group group = client.group("values");
             int outstanding = raft ? 500 : 64;
-            int writes = raft ? 1_000_000 : 100_000;
+            int writes = keys / (raft ? 3 : 30);
             fill(group, 0, FEW_KEYS);
             microsPerWrite(group, FEW_KEYS, outstanding, writes);
             double few = microsPerWrite(group, FEW_KEYS, outstanding, writes);
             long term = term(nodes);
             fill(group, FEW_KEYS, keys);
             microsPerWrite(group, keys, outstanding, writes / 5);
-            double many = microsPerWrite(group, keys, outstanding, raft ? Math.max(writes, keys) : writes);
+            double many = microsPerWrite(group, keys, outstanding, raft ? keys : writes);
             System.out.printf(
                     Locale.ROOT,
                     "{\"keys\":%d,\"microsAtFew\":%.1f,\"microsAtMany\":%.1f,\"ratio\":%.2f,\"leaderChanges\":%d}%n",
