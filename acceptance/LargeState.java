@@ -70,11 +70,13 @@ public final class LargeState {
     }
 
     private static void structure(int keys) throws IOException {
-        long empty = heap();
         MerkleState state = filled(keys, false);
-        long inBuckets = heap() - empty;
+        long inBuckets = heap();
         sink += state.bytes();
         state = null;
+        // Not at the start: the heap still holds some of the compiler that has read this file.
+        long empty = heap();
+        inBuckets -= empty;
         MerkleState tree = filled(keys, true);
         long inTree = heap() - empty;
         Bytes[] probes = Stream.generate(() -> key(RANDOM.nextInt(keys))).limit(200_000).toArray(Bytes[]::new);
