@@ -53,7 +53,7 @@ final class ConnectionErrors {
         return recent().size() == voters.size();
     }
 
-    /** Whether the first handshakes take too long. On a busy host, code that is not compiled yet needs seconds for them. */
+    /** Whether the first handshakes take too long. On a busy host, a new JVM needs seconds for them. */
     boolean startsSlowly() {
         return !everOpened && dialTimedOutAt != null;
     }

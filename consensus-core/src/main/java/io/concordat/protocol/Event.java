@@ -43,7 +43,7 @@ public sealed interface Event {
 
     /**
      * At a backup: the state machine waits for this cluster time, which a correct primary should have reached. {@link
-     * Long#MAX_VALUE} when it waits for none.
+     * Long#MAX_VALUE} when it waits for none, 0 when it waits for a batch with any later time.
      */
     record Due(long clusterNanos) implements Event {
         @Override

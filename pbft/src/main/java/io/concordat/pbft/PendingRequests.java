@@ -80,7 +80,7 @@ final class PendingRequests {
     }
 
     void due(long clusterNanos) {
-        due = clusterNanos;
+        due = clusterNanos == 0 ? core.time.agreed() + 1 : clusterNanos;
     }
 
     /** The requests may be executed in an installed snapshot. Clients that still wait send theirs again. */

@@ -120,6 +120,18 @@ class PrimaryClockTest {
         assertThat(backups).allSatisfy(m -> assertThat(m.view()).isEqualTo(1));
     }
 
+    /** In an idle group nothing else would end its view, and no later change could remove it. */
+    @Test
+    void aPrimaryThatWithholdsTheFirstBatchOfAnEpochIsReplaced() {
+        List<TestMember> backups = group.all.subList(1, 4);
+        group.member(1).down = false;
+
+        backups.forEach(m -> m.step(new Event.Due(0)));
+        group.pass(3_000);
+
+        assertThat(backups).allSatisfy(m -> assertThat(m.view()).isPositive());
+    }
+
     /** Each may have a megabyte, and an honest primary has only four slots open. */
     @Test
     void X2_aBackupStoresOnlyFewProposalsWhoseTurnHasNotCome() {

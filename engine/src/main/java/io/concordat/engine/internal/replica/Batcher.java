@@ -20,7 +20,8 @@ import java.util.TreeMap;
  * <p>A leader proposes batches; while leadership is transferred they wait. Where every member takes bundles, a member
  * that does not lead notifies its protocol that a client waits.
  *
- * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds the next one back, only a full batch follows.
+ * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
+ * the next one back, only a full batch follows.
  */
 final class Batcher {
     private static final int UNSYNCED = 2;
