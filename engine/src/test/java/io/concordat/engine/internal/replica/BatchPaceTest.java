@@ -11,8 +11,9 @@ class BatchPaceTest {
     private final BatchPace pace = new BatchPace();
 
     @BeforeEach
-    void proposeUpToEntryTwelve() {
+    void proposeTwoBatches() {
         pace.proposed(NOW);
+        pace.accepted(11);
         pace.accepted(12);
     }
 

@@ -14,11 +14,14 @@ import io.concordat.protocol.Protocol.Role;
 import io.concordat.transport.Frame;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.concordat.transport.wire.ClientWire.StatusRequest;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** From a client's frame to its reply. */
 class ClientTrafficTest extends ClientTraffic {
+    private static final Duration AFTER_LONGEST_WAIT = Duration.ofNanos(2 * BatchPace.LONGEST_WAIT_NANOS);
+
     @Test
     void aBundleIsProposedExecutedAndAnswered() throws Exception {
         lead();
@@ -52,11 +55,25 @@ class ClientTrafficTest extends ClientTraffic {
         for (int i = 1; i <= 10; i++) {
             node.submit(client, commands(CLIENT, i, "c" + i));
         }
+        stage.advance(AFTER_LONGEST_WAIT);
         assertThat(node.main().events(Event.Proposed.class))
                 .as("two not yet synced")
                 .hasSize(2);
         node.disk.completeOne();
         stage.settle();
+        List<Event.Proposed> proposed = node.main().events(Event.Proposed.class);
+        assertThat(proposed).hasSize(3);
+        assertThat(proposed.get(2).bundles()).as("all that waited").hasSize(8);
+    }
+
+    @Test
+    void batchesGrowWhileTwoAreUndecided() throws Exception {
+        lead();
+        for (int i = 1; i <= 10; i++) {
+            node.submit(client, commands(CLIENT, i, "c" + i));
+        }
+        assertThat(proposedNumbers()).containsExactly(1L, 2L);
+        commit();
         List<Event.Proposed> proposed = node.main().events(Event.Proposed.class);
         assertThat(proposed).hasSize(3);
         assertThat(proposed.get(2).bundles()).as("all that waited").hasSize(8);
@@ -104,6 +121,7 @@ class ClientTrafficTest extends ClientTraffic {
         node.submit(client, commands(CLIENT, 1, "a"));
         FakeClient twin = new FakeClient(CLIENT);
         node.submit(twin, commands(CLIENT, 1, "b"));
+        stage.advance(AFTER_LONGEST_WAIT);
         assertThat(proposedNumbers()).as("each is judged for itself").containsExactly(0L, 1L, 1L);
         commit();
         assertThat(node.machine.seen()).containsExactly("a");
