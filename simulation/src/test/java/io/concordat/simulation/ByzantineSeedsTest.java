@@ -20,20 +20,25 @@ class ByzantineSeedsTest {
     @ParameterizedTest
     @EnumSource(ByzantineKind.class)
     void oneByzantineReplicaOfFourIsToleratedAndDetected(ByzantineKind kind) {
-        SimulationReport report = with(1, List.of(ByzantineHosts.behaviour(kind)))
-                .faults("none")
-                .time(Duration.ofSeconds(4))
-                // A false transfer needs a replica that asks for slots, which not every seed has.
-                .seeds(1, kind == ByzantineKind.FALSE_TRANSFER ? 6 : Seeds.last(1, 2))
-                .run();
-        report.orThrow();
-        Counts counts = report.byzantine().byBehaviour().get(kind.word());
-        assertThat(counts.deviated()).as("deviated").isPositive();
-        switch (kind.reaction()) {
-            case REFUSED -> assertThat(counts.refused()).as("refused").isPositive();
-            case EVIDENCE -> assertThat(counts.contradictions()).as("evidence").isPositive();
-            case OVERCOME -> assertThat(counts.executed()).as("executed").isPositive();
+        Simulation simulation =
+                with(1, List.of(ByzantineHosts.behaviour(kind))).faults("none").time(Duration.ofSeconds(4));
+        boolean shown = false;
+        // Some behaviours need the primary, or a replica that asks for slots, which not every seed has.
+        for (long seed = 1; seed <= (shown ? Seeds.last(1, 6) : 6); seed++) {
+            SimulationReport report = simulation.seeds(seed, seed).run();
+            report.orThrow();
+            Counts counts = report.byzantine().byBehaviour().get(kind.word());
+            long reactions =
+                    switch (kind.reaction()) {
+                        case REFUSED -> counts.refused();
+                        case EVIDENCE -> counts.contradictions();
+                        case OVERCOME -> counts.executed();
+                    };
+            shown |= counts.deviated() > 0 && reactions > 0;
         }
+        assertThat(shown)
+                .as("it deviated, and the others reacted with %s", kind.reaction())
+                .isTrue();
     }
 
     @Test

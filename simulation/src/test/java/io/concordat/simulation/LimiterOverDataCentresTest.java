@@ -81,9 +81,15 @@ class LimiterOverDataCentresTest {
                     node.crash();
                     node.restartLater(SECOND, SECOND);
                 }));
-        cluster.time.runUntil(TIME);
+        // How many elections it takes is chance, and no limiter can admit meanwhile.
+        long leaderless = 0;
+        for (long now = MILLI; now <= TIME; now += MILLI) {
+            cluster.time.runUntil(now);
+            boolean led = cluster.nodes.stream().anyMatch(node -> node.up() && node.monitor.leads());
+            leaderless += since >= 0 && !led ? MILLI : 0;
+        }
 
-        long capacity = BURST + PER_SECOND * (cluster.time.now() - since) / SECOND;
+        long capacity = BURST + PER_SECOND * (cluster.time.now() - since - leaderless) / SECOND;
         double refusedWrongly = Math.max(0, Math.min(demanded, capacity) - allowed) / (double) demanded;
         System.out.printf(
                 "{\"decisionsPerSecond\":%d,\"allowedPerSecond\":%d,\"refusedWrongly\":%.4f,\"waiting\":%.4f,"
@@ -95,7 +101,7 @@ class LimiterOverDataCentresTest {
                 (long) Math.max(0, mostOver));
         assertThat(cluster.invariants.checks.violations()).isEmpty();
         assertThat(mostOver).as("tokens beyond the limit").isLessThanOrEqualTo(0);
-        assertThat(refusedWrongly).isLessThan(0.15);
+        assertThat(refusedWrongly).isLessThan(0.1);
     }
 
     /** The demand of a data centre: 200 to 800 a second, each at another time of the day. */
