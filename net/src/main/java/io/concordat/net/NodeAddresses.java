@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.LongStream;
 
 /**
  * Where to dial one kind of port. A local address replaces the agreed one, because a cluster that has moved has no
@@ -53,13 +54,9 @@ final class NodeAddresses {
         } else {
             InetSocketAddress agreed = address(listing.member());
             candidates.add(agreed);
-            // Each cluster.toml may have its own address for a node. It stays valid until the node is moved.
+            // Each cluster.toml may have its own address for a node. Only one that the node was moved from is void.
             InetSocketAddress own = ofFile.get(node);
-            boolean moved = history.roster(1)
-                    .member(node)
-                    .filter(early -> !same(address(early), agreed))
-                    .isPresent();
-            if (own != null && !moved && !same(own, agreed)) {
+            if (own != null && !wasAgreed(own, node, history) && !same(own, agreed)) {
                 candidates.add(own);
             }
             candidates.removeIf(address -> history.roster().members().stream()
@@ -69,6 +66,13 @@ final class NodeAddresses {
                 .filter(address -> address.getPort() != 0)
                 .sorted(Comparator.comparing(address -> !address.equals(reached.get(node))))
                 .toList();
+    }
+
+    private boolean wasAgreed(InetSocketAddress address, int node, EpochHistory history) {
+        return LongStream.rangeClosed(1, history.epoch()).anyMatch(epoch -> history.roster(epoch)
+                .member(node)
+                .filter(then -> same(address(then), address))
+                .isPresent());
     }
 
     private InetSocketAddress address(ClusterMember member) {

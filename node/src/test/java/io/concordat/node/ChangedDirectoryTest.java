@@ -131,6 +131,9 @@ class ChangedDirectoryTest {
         assertThat(((RunningNode) cluster.running.get(2)).entry().peerPort())
                 .isEqualTo(cluster.address(6).peerPort());
         assertThat(add(cluster.running.get(1))).isEqualTo(1);
+        // Clients must find the node that was moved before, too.
+        cluster.running.get(1).transferLeadership("main", 2).join();
+        assertThat(add(cluster.running.get(1))).isEqualTo(2);
     }
 
     @Test
