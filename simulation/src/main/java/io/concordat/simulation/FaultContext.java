@@ -184,7 +184,8 @@ final class FaultContext {
     /**
      * The budget of faults, within which the cluster must stay safe and must recover afterwards. Crashes, network
      * faults and slow disks are free. A replica may only lose state while all others run with all their state, in the
-     * newest epoch, and are a quorum without it. Byzantine replicas may always lose theirs, and use up the budget of the others.
+     * newest epoch, and are a quorum without it. Byzantine replicas may always lose theirs, and use up the budget of
+     * the others.
      */
     boolean mayLoseState(SimulatedNode node) {
         if (cluster.byzantine.contains(node.number)) {
