@@ -78,7 +78,9 @@ class ClusterTest {
 
     private void create(String protocol, int count, String services) throws Exception {
         basePort = PortAllocator.freeRun(10 * count);
-        Map<String, String> settings = Map.of("services", services, "log.sync", "false");
+        // The tests rely on their leader, also when the machine is busy.
+        Map<String, String> settings =
+                Map.of("services", services, "log.sync", "false", "raft.election-timeout", "1500ms");
         new ClusterInit(home, protocol, count, List.of("127.0.0.1"), basePort, settings, false).write();
         for (int node = 1; node <= count; node++) {
             startNode(node);
@@ -134,7 +136,11 @@ class ClusterTest {
     @ValueSource(strings = {"raft", "pbft"})
     void jetcdKeepsItsKeysLeasesAndWatchesWhenTheLeaderCrashes(String protocol) throws Exception {
         start(protocol, protocol.equals("raft") ? 3 : 4);
-        int leader = (int) client(1).status().getLeader();
+        RawClient first = client(1);
+        int leader = Stream.generate(() -> (int) first.status().getLeader())
+                .filter(node -> node != 0)
+                .findFirst()
+                .orElseThrow();
         int follower = leader % nodes.size() + 1;
         Client jetcd =
                 Client.builder().endpoints("http://127.0.0.1:" + port(follower)).build();
@@ -202,10 +208,16 @@ class ClusterTest {
                 MoveLeaderRequest.getDefaultInstance(),
                 "targetID: 3",
                 Done.getDefaultInstance());
-        assertThat(whenAvailable(() ->
-                        toThree.apply(client((int) Math.max(1, client.status().getLeader())))))
+        String notLeader = "FAILED_PRECONDITION etcdserver: not leader";
+        List<RawClient> all = List.of(client, client(2), client(3));
+        // Who leads is known only afterwards, so each node is asked in turn.
+        assertThat(whenAvailable(() -> Stream.iterate(0, node -> (node + 1) % all.size())
+                        .map(node -> toThree.apply(all.get(node)))
+                        .filter(answer -> !answer.equals(notLeader))
+                        .findFirst()
+                        .orElseThrow()))
                 .startsWith("header");
-        assertThat(toThree.apply(client)).isEqualTo("FAILED_PRECONDITION etcdserver: not leader");
+        assertThat(toThree.apply(client)).isEqualTo(notLeader);
         assertThat(client(3).status().getLeader()).isEqualTo(3);
         client.put("key: 'k'");
         Exchange<WatchResponse> strict = client.watch(true).send(RawClient.create("key: 'k'"));
