@@ -1,7 +1,9 @@
 package io.concordat.engine.internal.state;
 
 import io.concordat.bytes.Bytes;
-import java.util.Arrays;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class Entries {
     /** The most bytes of key and value that a leaf's hash covers directly. Part of the format. */
     static final int SMALL = 254;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private Entries() {}
 
@@ -59,12 +63,32 @@ final class Entries {
 
     /** Orders the key of {@code entry} against {@code key}. */
     static int compare(Object entry, Bytes key) {
-        int from = key.backingOffset();
-        int to = from + key.length();
         if (entry instanceof byte[] packed) {
-            return Arrays.compareUnsigned(packed, 1, 1 + (packed[0] & 0xff), key.backingArray(), from, to);
+            return compare(packed, 1, packed[0] & 0xff, key);
         }
         byte[] own = ((Apart) entry).key;
-        return Arrays.compareUnsigned(own, 0, own.length, key.backingArray(), from, to);
+        return compare(own, 0, own.length, key);
+    }
+
+    /** Keys are short. For them, the checks and the call into vector code of {@code Arrays} cost more than the work. */
+    private static int compare(byte[] own, int from, int length, Bytes key) {
+        byte[] other = key.backingArray();
+        int otherFrom = key.backingOffset();
+        int common = Math.min(length, key.length());
+        int at = 0;
+        for (; at + Long.BYTES <= common; at += Long.BYTES) {
+            long mine = (long) LONGS.get(own, from + at);
+            long theirs = (long) LONGS.get(other, otherFrom + at);
+            if (mine != theirs) {
+                return mine + Long.MIN_VALUE < theirs + Long.MIN_VALUE ? -1 : 1;
+            }
+        }
+        for (; at < common; at++) {
+            int difference = (own[from + at] & 0xff) - (other[otherFrom + at] & 0xff);
+            if (difference != 0) {
+                return difference;
+            }
+        }
+        return length - key.length();
     }
 }

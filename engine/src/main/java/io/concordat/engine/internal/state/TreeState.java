@@ -17,6 +17,9 @@ public final class TreeState extends FrozenState {
 
     private final int fingerprint;
 
+    /** A write follows a read of its key. Threads may race for this: any entry of this tree is right here. */
+    private @Nullable Object lastFound;
+
     TreeState(TreeNode top, long payload, int fingerprint) {
         this.top = top;
         this.payload = payload;
@@ -35,7 +38,11 @@ public final class TreeState extends FrozenState {
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        Object entry = top.find(key);
+        Object entry = lastFound;
+        if (entry == null || Entries.compare(entry, key) != 0) {
+            entry = top.find(key);
+            lastFound = entry;
+        }
         return entry == null ? null : Entries.value(entry);
     }
 
