@@ -113,7 +113,7 @@ final class Batcher {
                 return;
             }
             long id = ++lastProposal;
-            pace.proposed(now);
+            pace.proposed(now, batch.size());
             if (!batch.isEmpty()) {
                 proposed.put(id, batch);
             }

@@ -12,7 +12,7 @@ class BatchPaceTest {
 
     @BeforeEach
     void proposeTwoBatches() {
-        pace.proposed(NOW);
+        pace.proposed(NOW, 2);
         pace.accepted(11);
         pace.accepted(12);
     }
@@ -21,6 +21,14 @@ class BatchPaceTest {
     void aThirdBatchWaitsForTheDecisionOfTheFirst() {
         assertThat(pace.allows(NOW, 10)).isFalse();
         assertThat(pace.allows(NOW, 11)).isTrue();
+    }
+
+    @Test
+    void afterABatchOfManyClientsTheNextWaitsForItsDecision() {
+        pace.proposed(NOW, 3);
+        pace.accepted(13);
+        assertThat(pace.allows(NOW, 12)).isFalse();
+        assertThat(pace.allows(NOW, 13)).isTrue();
     }
 
     @Test
