@@ -2,6 +2,7 @@ package io.concordat.crypto;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
@@ -11,6 +12,8 @@ import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.transport.Frame;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,29 +22,65 @@ import org.jspecify.annotations.Nullable;
  * never encoded again. Immutable.
  */
 public final class Envelope {
+    /** So many messages can share a signature. */
+    public static final int MOST_TOGETHER = 16;
+
     private static final Bytes DOMAIN = Bytes.utf8("concordat/envelope/1\n");
+    private static final Bytes SHARED_DOMAIN = Bytes.utf8("concordat/envelopes/1\n");
     private static final int SIGNATURE_LENGTH = 64;
 
     private final EnvelopeHeader header;
     private final Bytes headerBytes;
     private final Bytes signature;
+    private final Bytes shared;
     private final Bytes payload;
 
     /** A connection from one incarnation of a node to one of another, within a group. */
     public record Route(
             GroupContext context, int sender, long senderIncarnation, int receiver, long receiverIncarnation) {}
 
-    private Envelope(EnvelopeHeader header, Bytes headerBytes, Bytes signature, Bytes payload) {
+    private Envelope(EnvelopeHeader header, SignedHeader sealed, Bytes payload) {
         this.header = header;
-        this.headerBytes = headerBytes;
-        this.signature = signature;
+        this.headerBytes = Protobuf.bytes(sealed.getHeader());
+        this.signature = Protobuf.bytes(sealed.getSignature());
+        this.shared = Protobuf.bytes(sealed.getShared());
         this.payload = payload;
     }
 
     /** {@code signer} is null in an insecure cluster, and for kinds of messages that are not signed. */
     public static Frame seal(Route route, Message message, @Nullable Signer signer) {
+        Bytes header = header(route, message);
+        Bytes signature = signer == null ? Bytes.EMPTY : signer.sign(Bytes.concat(DOMAIN, header));
+        return frame(route, message, header, signature, Bytes.EMPTY);
+    }
+
+    /**
+     * Seals each message for the route at its position, all with one signature. Each stays bound to its own route.
+     * Only members that know engine revision 3 can open them.
+     */
+    public static List<Frame> sealTogether(List<Route> routes, List<Message> messages, Signer signer) {
+        if (routes.size() != messages.size() || routes.isEmpty() || routes.size() > MOST_TOGETHER) {
+            throw new IllegalArgumentException(messages.size() + " messages for " + routes.size()
+                    + " routes: there must be as many, from 1 to " + MOST_TOGETHER);
+        }
+        Bytes[] headers = new Bytes[routes.size()];
+        Bytes[] hashes = new Bytes[routes.size()];
+        for (int i = 0; i < headers.length; i++) {
+            headers[i] = header(routes.get(i), messages.get(i));
+            hashes[i] = Hash.of(headers[i]).bytes();
+        }
+        Bytes shared = Bytes.concat(hashes);
+        Bytes signature = signer.sign(Bytes.concat(SHARED_DOMAIN, shared));
+        List<Frame> frames = new ArrayList<>(headers.length);
+        for (int i = 0; i < headers.length; i++) {
+            frames.add(frame(routes.get(i), messages.get(i), headers[i], signature, shared));
+        }
+        return frames;
+    }
+
+    private static Bytes header(Route route, Message message) {
         GroupContext context = route.context();
-        Bytes header = Protobuf.encode(EnvelopeHeader.newBuilder()
+        return Protobuf.encode(EnvelopeHeader.newBuilder()
                 .setCluster(Protobuf.string(context.cluster()))
                 .setGroup(context.group())
                 .setEpoch(context.epoch())
@@ -53,10 +92,14 @@ public final class Envelope {
                 .setTerm(message.term())
                 .setIndex(message.index())
                 .setBody(Protobuf.string(message.body())));
-        Bytes signature = signer == null ? Bytes.EMPTY : signer.sign(signedBytes(header));
-        Bytes sealed = Protobuf.encode(
-                SignedHeader.newBuilder().setHeader(Protobuf.string(header)).setSignature(Protobuf.string(signature)));
-        return new Frame(Frame.Kind.PEER, context.group(), sealed, message.payload());
+    }
+
+    private static Frame frame(Route route, Message message, Bytes header, Bytes signature, Bytes shared) {
+        Bytes sealed = Protobuf.encode(SignedHeader.newBuilder()
+                .setHeader(Protobuf.string(header))
+                .setSignature(Protobuf.string(signature))
+                .setShared(Protobuf.string(shared)));
+        return new Frame(Frame.Kind.PEER, route.context().group(), sealed, message.payload());
     }
 
     /** Checks only the structure: rejects fields that are unknown, repeated, out of order or missing. */
@@ -69,10 +112,13 @@ public final class Envelope {
         if (!signature.isEmpty() && signature.length() != SIGNATURE_LENGTH) {
             throw new MalformedException("a signature has 64 bytes, not " + signature.length());
         }
-        Bytes headerBytes = Protobuf.bytes(sealed.getHeader());
-        EnvelopeHeader header = Protobuf.decodeCanonical(EnvelopeHeader.parser(), headerBytes);
+        int shared = sealed.getShared().size();
+        if (shared % Hash.LENGTH != 0 || shared > (signature.isEmpty() ? 0 : MOST_TOGETHER * Hash.LENGTH)) {
+            throw new MalformedException("a signature cannot be shared by " + shared + " bytes of hashes");
+        }
+        EnvelopeHeader header = Protobuf.decodeCanonical(EnvelopeHeader.parser(), Protobuf.bytes(sealed.getHeader()));
         requireFields(header, frame);
-        return new Envelope(header, headerBytes, signature, frame.joinedPayload());
+        return new Envelope(header, sealed, frame.joinedPayload());
     }
 
     private static void requireFields(EnvelopeHeader header, Frame frame) throws MalformedException {
@@ -108,7 +154,16 @@ public final class Envelope {
 
     /** Verifies one signature; call it outside the loop. */
     public boolean verifiedBy(Verifier verifier, Bytes publicKey) {
-        return verifier.verify(publicKey, signedBytes(headerBytes), signature);
+        if (shared.isEmpty()) {
+            return verifier.verify(publicKey, Bytes.concat(DOMAIN, headerBytes), signature);
+        }
+        Bytes own = Hash.of(headerBytes).bytes();
+        for (int at = 0; at < shared.length(); at += Hash.LENGTH) {
+            if (shared.slice(at, Hash.LENGTH).equals(own)) {
+                return verifier.verify(publicKey, Bytes.concat(SHARED_DOMAIN, shared), signature);
+            }
+        }
+        return false;
     }
 
     public long epoch() {
@@ -129,10 +184,6 @@ public final class Envelope {
                 new GroupContext(Protobuf.bytes(header.getCluster()), header.getGroup(), header.getEpoch());
         return codec.decode(new Message.Codec.Input(
                 context, header.getKind(), header.getTerm(), header.getIndex(), body(), payload, limits));
-    }
-
-    private static Bytes signedBytes(Bytes header) {
-        return Bytes.concat(DOMAIN, header);
     }
 
     /** Verifies and decodes envelopes. Protocols receive only messages that passed here. Thread-safe. */
@@ -175,7 +226,8 @@ public final class Envelope {
             if (!relevance.matters(header.getKind(), header.getTerm(), header.getIndex(), envelope.body())) {
                 return null;
             }
-            if (envelope.signed() && (!signing || !envelope.verifiedBy(verifier, senderKey))) {
+            if (envelope.signed()
+                    && !(signing && (needsNoProof(envelope) || envelope.verifiedBy(verifier, senderKey)))) {
                 throw new BadSignatureException("kind " + header.getKind() + " from node " + expected.sender());
             }
             Message message = envelope.decode(codec, limits);
@@ -184,6 +236,11 @@ public final class Envelope {
                         "kind " + header.getKind() + (message.signed() ? " must" : " must not") + " be signed");
             }
             return message;
+        }
+
+        private boolean needsNoProof(Envelope envelope) {
+            EnvelopeHeader header = envelope.header;
+            return relevance.decidesNothing(header.getKind(), header.getTerm(), header.getIndex(), envelope.body());
         }
     }
 }

@@ -51,5 +51,13 @@ public interface Message {
         Relevance OF_EVERYTHING = (kind, term, index, body) -> true;
 
         boolean matters(int kind, long term, long index, Bytes body);
+
+        /**
+         * Whether a signed message can do no more than the protocol's unsigned ones, which rest on the connection. It
+         * is then delivered without a check of its signature.
+         */
+        default boolean decidesNothing(int kind, long term, long index, Bytes body) {
+            return false;
+        }
     }
 }

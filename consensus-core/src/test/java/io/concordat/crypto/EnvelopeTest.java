@@ -40,8 +40,58 @@ class EnvelopeTest {
     }
 
     @Test
+    void messagesThatShareASignatureAreEachValidOnTheirOwnRouteOnly() throws Exception {
+        Envelope.Route toThree = new Envelope.Route(CONTEXT, 1, 111, 3, 333);
+        Message other = new Note(2, 5, 9, Bytes.utf8("no"));
+        List<Frame> frames = Envelope.sealTogether(List.of(ROUTE, toThree), List.of(VOTE, other), signer);
+        assertThat(open(frames.get(0))).isEqualTo(VOTE);
+        assertThat(gate.open(frames.get(1), toThree, signer.publicKey())).isEqualTo(other);
+        assertThat(open(frames.get(1))).isNull();
+
+        SignedHeader first = SignedHeader.parseFrom(frames.get(0).header().toArray());
+        SignedHeader unsigned = SignedHeader.parseFrom(
+                Envelope.seal(ROUTE, other, null).header().toArray());
+        byte[] borrowed =
+                first.toBuilder().setHeader(unsigned.getHeader()).build().toByteArray();
+        assertThatThrownBy(() -> open(new Frame(Frame.Kind.PEER, 7, Bytes.wrap(borrowed), List.of())))
+                .isInstanceOf(BadSignatureException.class);
+    }
+
+    @Test
+    void noBitOfASharedSignatureCanBeChanged() {
+        assertNoBitCanBeChanged(Envelope.sealTogether(List.of(ROUTE, ROUTE), List.of(VOTE, HEARTBEAT), signer)
+                .get(0));
+    }
+
+    @Test
+    void aMessageThatDecidesNothingIsDeliveredWithoutACheck() throws Exception {
+        Relevance upToNine = new Relevance() {
+            @Override
+            public boolean matters(int kind, long term, long index, Bytes body) {
+                return true;
+            }
+
+            @Override
+            public boolean decidesNothing(int kind, long term, long index, Bytes body) {
+                return index <= 9;
+            }
+        };
+        Envelope.Opener opener = new Envelope.Opener(true, verifier, Note.CODEC, Limits.DEFAULTS, upToNine);
+        assertThat(opener.open(Envelope.seal(ROUTE, VOTE, signer), ROUTE, signer.publicKey()))
+                .isEqualTo(VOTE);
+        assertThat(verifier.verifications()).isZero();
+        Message later = new Note(2, 5, 10, Bytes.utf8("yes"));
+        assertThat(opener.open(Envelope.seal(ROUTE, later, signer), ROUTE, signer.publicKey()))
+                .isEqualTo(later);
+        assertThat(verifier.verifications()).isEqualTo(1);
+    }
+
+    @Test
     void noBitOfASignedHeaderCanBeChanged() {
-        Frame sealed = Envelope.seal(ROUTE, VOTE, signer);
+        assertNoBitCanBeChanged(Envelope.seal(ROUTE, VOTE, signer));
+    }
+
+    private void assertNoBitCanBeChanged(Frame sealed) {
         byte[] original = sealed.header().toArray();
         for (int bit = 0; bit < original.length * 8; bit++) {
             byte[] changed = original.clone();

@@ -4,6 +4,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
@@ -21,6 +22,7 @@ public final class RaftProtocol implements Protocol {
     private final SnapshotRequests snapshotRequests;
     private final long pauseNanos;
     private final Event.Visitor writable = new WhileWritable();
+    private final LateAcknowledgements lateAcknowledgements = new LateAcknowledgements();
     private long lastTick = Long.MIN_VALUE;
     private boolean failed;
 
@@ -44,6 +46,7 @@ public final class RaftProtocol implements Protocol {
                 leader.announceIntake();
             }
             core.finishStep();
+            lateAcknowledgements.committed(core.log.commit());
         }
         out.announce(core.role().role(), core.term(), core.leader());
         long seq = out.flush(core.log.tail(), effects);
@@ -113,6 +116,11 @@ public final class RaftProtocol implements Protocol {
     @Override
     public long idleNanos() {
         return !failed && core.role().idle() ? core.config.idleNanos() : 0;
+    }
+
+    @Override
+    public Relevance relevance() {
+        return lateAcknowledgements;
     }
 
     @Override

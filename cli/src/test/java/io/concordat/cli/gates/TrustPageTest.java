@@ -57,6 +57,7 @@ class TrustPageTest {
                         .forEach(field -> sent.add("Bundle." + field.getName())));
         List.of("index", "proposedNanos", "wallMillis", "bundles").forEach(field -> sent.add("Batch." + field));
         descriptor(HelloWire.Hello.getDescriptor());
+        descriptor(EnvelopeWire.SignedHeader.getDescriptor());
         descriptor(EnvelopeWire.EnvelopeHeader.getDescriptor());
         ClientWire.getDescriptor().getMessageTypes().forEach(this::descriptor);
 

@@ -22,6 +22,7 @@ import io.concordat.runtime.MpscQueue;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,12 +77,13 @@ final class PeerTraffic {
         void take(int sender, long epoch, Message message, Runnable taken);
     }
 
-    /** The way in and out for the replica of one epoch. */
+    /** The way in and out for the replica of one epoch. {@code sharesSignatures}: all its members can read them. */
     record Gate(
             GroupContext context,
             EnrolledKeys keys,
             Envelope.Opener opener,
             @Nullable Signer signer,
+            boolean sharesSignatures,
             MessageSink sink) {}
 
     PeerTraffic(NodeParts node, EpochHistory known) {
@@ -251,6 +253,30 @@ final class PeerTraffic {
         send(new Outgoing(to, message, afterSeq, from), from.context(), from.signer());
     }
 
+    /** As above, for the messages of one step, which share a signature if they can. On the loop. */
+    void send(Gate from, List<Effect.Send> sends) {
+        Signer signer = from.signer();
+        if (signer == null || !from.sharesSignatures() || sends.size() == 1) {
+            sends.forEach(send -> send(from, send.to(), send.message(), send.afterSeq()));
+            return;
+        }
+        // No message is queued before its seal is complete.
+        List<Runnable> queueing = new ArrayList<>(sends.size());
+        SharedSeal shared = new SharedSeal(signer);
+        for (Effect.Send send : sends) {
+            Outgoing out = new Outgoing(send.to(), send.message(), send.afterSeq(), from);
+            Envelope.Route route = route(out, from.context());
+            if (route != null && send.message().signed()) {
+                shared = shared.isFull() ? new SharedSeal(signer) : shared;
+                Supplier<Frame> seal = shared.add(route, send.message());
+                queueing.add(() -> queue(out).add(out, seal, true));
+            } else {
+                queueing.add(() -> send(out, from.context(), signer));
+            }
+        }
+        queueing.forEach(Runnable::run);
+    }
+
     /** Sends a message of the engine. On the loop. */
     void send(int to, Message message) {
         EpochHistory history = known;
@@ -265,20 +291,25 @@ final class PeerTraffic {
     private record Outgoing(int to, Message message, long afterSeq, @Nullable Gate gate) {}
 
     private void send(Outgoing out, GroupContext context, @Nullable Signer signer) {
-        long receiver = node.incarnations().incarnationOf(out.to());
-        if (receiver == 0 || stopped) {
-            // Never connected. Protocols retransmit.
-            return;
+        Envelope.Route route = route(out, context);
+        if (route != null) {
+            Signer by = out.message().signed() ? signer : null;
+            queue(out).add(out, () -> Envelope.seal(route, out.message(), by), by != null);
         }
-        Envelope.Route route =
-                new Envelope.Route(context, setup.self(), node.incarnations().incarnation(), out.to(), receiver);
-        Message message = out.message();
-        Signer by = message.signed() ? signer : null;
-        queue(out.to(), message.lane(), out.afterSeq() > durable)
-                .add(out, () -> Envelope.seal(route, message, by), by != null);
     }
 
-    private SendQueue queue(int to, Lane lane, boolean held) {
+    /** Null if nothing can be sent, as to a peer that was never connected. Protocols retransmit. */
+    private Envelope.@Nullable Route route(Outgoing out, GroupContext context) {
+        long receiver = node.incarnations().incarnationOf(out.to());
+        return receiver == 0 || stopped
+                ? null
+                : new Envelope.Route(context, setup.self(), node.incarnations().incarnation(), out.to(), receiver);
+    }
+
+    private SendQueue queue(Outgoing out) {
+        int to = out.to();
+        Lane lane = out.message().lane();
+        boolean held = out.afterSeq() > durable;
         return queues.computeIfAbsent(2 * key(to, lane) + (held ? 1 : 0), k -> {
             SendQueue fresh = new SendQueue(to, lane);
             allQueues.add(fresh);

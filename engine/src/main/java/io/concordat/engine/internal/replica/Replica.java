@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Envelope;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.StorageException;
@@ -36,6 +37,7 @@ import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +67,9 @@ final class Replica extends ReplicaLoop {
     private final Clock clock;
     private final Protocol protocol;
     private final Effects effects = new Effects();
+    /** Messages that follow each other in a step leave together, so that they can share a signature. */
+    private final List<Effect.Send> sends = new ArrayList<>();
+
     private final Effect.Visitor handler = new FromProtocol();
     private final LogWriter.Listener written = new FromWriter();
     /** Requests of administrators that the protocol has not answered yet. */
@@ -218,6 +223,7 @@ final class Replica extends ReplicaLoop {
                         setup.limits(),
                         protocol.relevance()),
                 setup.signing() ? context.counters().counting(setup.signer()) : null,
+                Revisions.of(setup.settings()) > Revisions.OLDEST,
                 (from, message, taken) -> postHere(
                         () -> {
                             taken.run();
@@ -486,10 +492,21 @@ final class Replica extends ReplicaLoop {
         protocol.step(now, event, effects);
         lastWrite = 0;
         for (Effect effect : effects.list()) {
+            if (!(effect instanceof Effect.Send)) {
+                flushSends();
+            }
             effect.accept(handler);
         }
+        flushSends();
         stateLoss.stepped(continuing);
         return lastWrite;
+    }
+
+    private void flushSends() {
+        if (!sends.isEmpty()) {
+            peers.send(traffic, sends);
+            sends.clear();
+        }
     }
 
     /** Batches and read rounds grow with the load. */
@@ -552,7 +569,7 @@ final class Replica extends ReplicaLoop {
 
         @Override
         public void on(Effect.Send effect) {
-            peers.send(traffic, effect.to(), effect.message(), effect.afterSeq());
+            sends.add(effect);
         }
 
         @Override
