@@ -51,6 +51,25 @@ public interface Protocol {
         return 0;
     }
 
+    /**
+     * Numbers that describe the state of a replica whose ticks would only send and await heartbeats; else empty. They
+     * must be equal at two replicas only if neither has anything to send to the other. While the peers report equal
+     * numbers, the engine may skip ticks, and calls {@link #heardFrom} and {@link #sleptUntil} before the next step.
+     * Asked only while {@link #idleNanos} is positive, which is then the interval of these reports.
+     */
+    default List<Long> quiescentState() {
+        return List.of();
+    }
+
+    /**
+     * At the monotonic time {@code nanos}, {@code node} has reported the {@link #quiescentState} of this replica. That
+     * counts as a heartbeat for timeouts. It proves nothing else, and may be older than the last message of that node.
+     */
+    default void heardFrom(int node, long nanos) {}
+
+    /** Ticks up to the monotonic time {@code nanos} were skipped on purpose: the process has not paused. */
+    default void sleptUntil(long nanos) {}
+
     /** Filters messages before their signatures are verified. Always the same object. */
     default Relevance relevance() {
         return Relevance.OF_EVERYTHING;

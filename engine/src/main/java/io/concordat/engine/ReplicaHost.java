@@ -17,6 +17,7 @@ import io.concordat.engine.internal.replica.GroupHost;
 import io.concordat.engine.internal.replica.HostedGroups;
 import io.concordat.engine.internal.replica.NodeAdministration;
 import io.concordat.engine.internal.replica.PeerIncarnations;
+import io.concordat.engine.internal.replica.SharedHeartbeats;
 import io.concordat.engine.internal.replica.SpaceWatch;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -55,6 +56,7 @@ public final class ReplicaHost implements AutoCloseable {
     private final HostedGroups groups;
     private final LogWriter writer;
     private final PeerIncarnations incarnations;
+    private final SharedHeartbeats heartbeats;
     private final NodeAdministration administration;
     private final SpaceWatch space;
     private final CompletableFuture<Void> stopBegun = new CompletableFuture<>();
@@ -69,6 +71,7 @@ public final class ReplicaHost implements AutoCloseable {
         this.groups = groups;
         this.writer = groups.node().writer();
         this.incarnations = groups.node().incarnations();
+        this.heartbeats = groups.node().shared().heartbeats();
         this.administration = new NodeAdministration(groups);
         this.space = new SpaceWatch(
                 setup.disk(), groups.node().readLoop(), setup.runtime().pool(), groups::diskSpace);
@@ -361,12 +364,13 @@ public final class ReplicaHost implements AutoCloseable {
         @Override
         public void disconnected(int node, boolean reset) {
             incarnations.disconnected(node);
+            heartbeats.disconnected(node);
             groups.all().forEach(group -> group.disconnected(node, reset));
         }
 
         @Override
         public void received(int node, Lane lane, Frame frame, Flow flow) {
-            GroupHost group = groups.get(frame.group());
+            GroupHost group = heartbeats.received(node, frame) ? null : groups.get(frame.group());
             if (group != null && !stopping.get()) {
                 group.received(node, lane, frame, flow);
             }

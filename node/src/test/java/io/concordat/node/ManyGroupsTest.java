@@ -160,6 +160,7 @@ class ManyGroupsTest {
         assertThatThrownBy(() ->
                         new ClusterInit(directory, "raft", 1, List.of("127.0.0.1"), 7400, settings, false).write())
                 .isInstanceOf(ConfigRefused.class)
+                .hasMessageContaining("limits.state-by-group")
                 .hasMessageContaining(message);
     }
 

@@ -28,6 +28,7 @@ import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -211,6 +212,17 @@ public final class PbftProtocol implements Protocol {
     public long idleNanos() {
         boolean busy = failed || recovery.lost() || snapshotRequests.any() || !catchup.idle(requests.waiting());
         return busy || catchup.awaited() ? 0 : core.config.beatNanos();
+    }
+
+    @Override
+    public List<Long> quiescentState() {
+        boolean quiescent = core.view.votes() && !core.reserve.usedUp() && changer.content() && !catchup.behind();
+        return quiescent ? List.of(core.view.number(), execution.executed(), core.slots.low()) : List.of();
+    }
+
+    @Override
+    public void heardFrom(int node, long nanos) {
+        contact.heardFrom(node, nanos);
     }
 
     @Override

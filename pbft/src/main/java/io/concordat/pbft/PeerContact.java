@@ -38,6 +38,13 @@ final class PeerContact {
         reports.put(sender, new Report(core.now(), vote.term(), executed, true));
     }
 
+    /** See {@link io.concordat.protocol.Protocol#heardFrom}. */
+    void heardFrom(int node, long nanos) {
+        reports.computeIfPresent(
+                node,
+                (same, last) -> new Report(Math.max(last.at(), nanos), last.view(), last.executed(), last.votes()));
+    }
+
     void disconnected(int node) {
         reports.remove(node);
     }

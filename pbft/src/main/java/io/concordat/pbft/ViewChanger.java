@@ -101,6 +101,11 @@ final class ViewChanger {
         tooSlow = true;
     }
 
+    /** Whether no tick would leave the view, as long as no request waits. */
+    boolean content() {
+        return suspectAt == Long.MAX_VALUE && suspicion(Long.MAX_VALUE) == null;
+    }
+
     void unsuspect() {
         suspectAt = Long.MAX_VALUE;
     }

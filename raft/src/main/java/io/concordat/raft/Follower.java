@@ -101,6 +101,19 @@ final class Follower implements RoleState {
         return deadline != UNSET && deadline - core.now() > core.config.idleNanos() && !core.recovery.stateLost();
     }
 
+    @Override
+    public boolean quiescent() {
+        return core.leaderAlive() && reads.isEmpty();
+    }
+
+    @Override
+    public void heardFrom(int node, long nanos) {
+        if (core.leaderHeard(node, nanos)) {
+            deadline = nanos + core.electionTimeout();
+            excused = false;
+        }
+    }
+
     void readRequested(long id) {
         reads.ask(id);
     }

@@ -198,6 +198,21 @@ final class Leader implements RoleState {
         return core.log.commit() == core.log.lastIndex() && reads.isEmpty() && !core.transfer.inProgress();
     }
 
+    @Override
+    public boolean quiescent() {
+        return followers.values().stream()
+                .filter(progress -> progress.connected && inContact(progress, 1))
+                .allMatch(progress -> progress.match() == core.log.lastIndex() && !progress.full);
+    }
+
+    @Override
+    public void heardFrom(int node, long nanos) {
+        FollowerProgress progress = followers.get(node);
+        if (progress != null && nanos > progress.lastContact()) {
+            progress.contacted(nanos);
+        }
+    }
+
     /** Whether entries wait and none was committed for an election timeout, as when the followers' disks hang. */
     private boolean commitStalls() {
         return core.log.commit() < core.log.lastIndex() && core.now() - committedAt > core.config.electionNanos();

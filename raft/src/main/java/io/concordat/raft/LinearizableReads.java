@@ -30,6 +30,10 @@ final class LinearizableReads {
             this.core = core;
         }
 
+        boolean isEmpty() {
+            return pending.isEmpty();
+        }
+
         void ask(long readId) {
             int leader = core.leader();
             if (leader == 0 || core.recovery.stateLost() || pending.size() >= core.config.pendingReads()) {

@@ -198,6 +198,13 @@ final class RaftCore {
         return true;
     }
 
+    /** Whether a shared heartbeat of {@code node} is news of the leader. It never makes a node the leader. */
+    boolean leaderHeard(int node, long nanos) {
+        boolean news = node == leader && !leaderGone && nanos > leaderContact;
+        leaderContact = news ? nanos : leaderContact;
+        return news;
+    }
+
     /** Not for heartbeats: their commit index ends where the log of this replica is known to match. */
     void leaderCommitted(long index) {
         reportedCommit = Math.max(reportedCommit, index);

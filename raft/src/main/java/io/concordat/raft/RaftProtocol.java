@@ -118,6 +118,28 @@ public final class RaftProtocol implements Protocol {
         return !failed && core.role().idle() ? core.config.idleNanos() : 0;
     }
 
+    /** A lease lasts only while heartbeats of its own group are answered. */
+    @Override
+    public List<Long> quiescentState() {
+        RaftLog log = core.log;
+        boolean quiescent = core.config.leaseNanos() == 0
+                && !core.isFull()
+                && log.commit() == log.lastIndex()
+                && core.applying.submitted() == log.lastIndex()
+                && core.role().quiescent();
+        return quiescent ? List.of(core.term(), (long) core.leader(), log.lastIndex()) : List.of();
+    }
+
+    @Override
+    public void heardFrom(int node, long nanos) {
+        core.role().heardFrom(node, nanos);
+    }
+
+    @Override
+    public void sleptUntil(long nanos) {
+        lastTick = Math.max(lastTick, nanos);
+    }
+
     @Override
     public Relevance relevance() {
         return lateAcknowledgements;

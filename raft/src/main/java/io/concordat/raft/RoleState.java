@@ -38,6 +38,14 @@ sealed interface RoleState permits Follower, Voting.Campaign, Leader {
         return false;
     }
 
+    /** Whether an {@link #idle} role waits for nothing but heartbeats, or the answers to them. */
+    default boolean quiescent() {
+        return false;
+    }
+
+    /** See {@link io.concordat.protocol.Protocol#heardFrom}. */
+    default void heardFrom(int node, long nanos) {}
+
     /** A write is done. */
     default void synced() {}
 

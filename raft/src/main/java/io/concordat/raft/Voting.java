@@ -139,6 +139,12 @@ final class Voting {
             }
         }
 
+        /** Many groups without a quorum must not keep the node busy. The timer keeps its precision. */
+        @Override
+        public boolean idle() {
+            return deadline - core.now() > core.config.idleNanos();
+        }
+
         /** Each voter counts once, and only if it is a member. Returns whether this decides the campaign. */
         boolean granted(int voter) {
             granted.add(voter);

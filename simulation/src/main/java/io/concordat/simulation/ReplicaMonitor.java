@@ -533,6 +533,21 @@ final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public List<Long> quiescentState() {
+            return inner.quiescentState();
+        }
+
+        @Override
+        public void heardFrom(int node, long nanos) {
+            inner.heardFrom(node, nanos);
+        }
+
+        @Override
+        public void sleptUntil(long nanos) {
+            inner.sleptUntil(nanos);
+        }
+
+        @Override
         public void keepLogAfter(long index) {
             inner.keepLogAfter(index);
         }

@@ -5,15 +5,10 @@ import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
-import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.storage.FileFolder.FreeSpace;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +21,7 @@ public final class RocksDisk implements Disk {
     private final boolean sync;
     private final Map<Integer, FileSlots> slots = new TreeMap<>();
     private final Map<Integer, FileFolder> folders = new TreeMap<>();
-    private final ExecutorService syncing = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "concordat-watermark-sync");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final WatermarkSyncs syncs = new WatermarkSyncs();
     private final FreeSpace space;
     private boolean closed;
 
@@ -96,7 +87,7 @@ public final class RocksDisk implements Disk {
         FileSlots open = slots.get(group);
         if (open == null) {
             String name = Integer.toUnsignedString(group);
-            open = FileSlots.open(directory.path().resolve("slots").resolve(name), syncing, sync);
+            open = FileSlots.open(directory.path().resolve("slots").resolve(name), syncs.of(group), sync);
             slots.put(group, open);
         }
         return open;
@@ -140,7 +131,7 @@ public final class RocksDisk implements Disk {
         boolean interrupted = false;
         try (directory) {
             folders.values().forEach(FileFolder::close);
-            awaitSyncs();
+            syncs.close();
             // An interrupt would close the channels that the last syncs and the seal need.
             interrupted = Thread.interrupted();
             boolean healthy = seal && store.healthy() && identityIntact();
@@ -168,12 +159,5 @@ public final class RocksDisk implements Disk {
                     directory.path());
         }
         return intact;
-    }
-
-    private void awaitSyncs() throws StorageException {
-        syncing.shutdown();
-        if (!Uninterruptibly.await(Duration.ofSeconds(60), syncing::awaitTermination)) {
-            throw new StorageException(ErrorCode.STORAGE_FAILED, "the disk did not answer in 60 s");
-        }
     }
 }

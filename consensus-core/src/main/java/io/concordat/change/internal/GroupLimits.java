@@ -57,13 +57,22 @@ public record GroupLimits(long state, long perClient) {
         String text = agreed.text(BY_GROUP, "");
         for (String entry : text.isBlank() ? new String[0] : text.split(",", -1)) {
             String[] parts = entry.split("=", -1);
-            long bytes = parts.length == 2 ? Units.bytes(parts[1].strip()) : 0;
+            long bytes;
+            try {
+                bytes = parts.length == 2 ? Units.bytes(parts[1].strip()) : 0;
+            } catch (IllegalArgumentException | ArithmeticException e) {
+                throw new IllegalArgumentException(refusal(entry), e);
+            }
             if (bytes < LEAST || bytes > MOST || bounds.put(parts[0].strip(), bytes) != null) {
-                throw new IllegalArgumentException(BY_GROUP + " has '" + entry.strip()
-                        + "'; expected each group once, with 1MiB to 64GiB, as in main=64MiB,ledger=1GiB");
+                throw new IllegalArgumentException(refusal(entry));
             }
         }
         return bounds;
+    }
+
+    private static String refusal(String entry) {
+        return BY_GROUP + " has '" + entry.strip()
+                + "'; expected each group once, with 1MiB to 64GiB, as in main=64MiB,ledger=1GiB";
     }
 
     /**

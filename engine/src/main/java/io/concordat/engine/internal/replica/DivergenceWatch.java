@@ -26,6 +26,9 @@ final class DivergenceWatch {
     /** The size of the log stays bounded when a difference comes and goes. */
     private static final int QUIET_ROUNDS = 60;
 
+    /** A sleeping group takes part in one of so many rounds. */
+    private static final int ROUNDS_ASLEEP = 30;
+
     final StateComparison keyed;
     final StateComparison structure;
     private final String group;
@@ -33,6 +36,8 @@ final class DivergenceWatch {
     private final boolean byzantine;
     private final Conditions conditions;
     private long round;
+    private long newestAtRound;
+    private long calmRounds;
     private long unconfirmedRounds;
     private long nextError;
     private long nextWarning;
@@ -51,9 +56,25 @@ final class DivergenceWatch {
         (theirs.part() == Fingerprint.KEYED_STATE ? keyed : structure).received(from, theirs);
     }
 
+    /** For a sleeping group: whether this round is needless, because earlier ones have sent the same fingerprints. */
+    boolean skipsRound() {
+        boolean skips = calmRounds > CONFIRMING_ROUNDS
+                && (round + 1) % ROUNDS_ASLEEP != 0
+                && newest() == newestAtRound
+                && keyed.differing().isEmpty()
+                && structure.differing().isEmpty();
+        round += skips ? 1 : 0;
+        return skips;
+    }
+
+    private long newest() {
+        return keyed.newestIndex() + structure.newestIndex();
+    }
+
     /** Once a second, on the replica's loop. */
     void round(BiConsumer<Integer, Fingerprint> send) {
         round++;
+        long newest = newest();
         int majority = (peers.size() + 1) / 2 + 1;
         SortedMap<Integer, Long> differing = new TreeMap<>();
         boolean confirmed = true;
@@ -63,6 +84,8 @@ final class DivergenceWatch {
             differing.putAll(found);
             confirmed &= found.isEmpty() || 1 + part.agreeingFrom(Collections.max(found.values())) >= majority;
         }
+        calmRounds = newest == newestAtRound && differing.isEmpty() ? calmRounds + 1 : 0;
+        newestAtRound = newest;
         unconfirmedRounds = confirmed ? 0 : unconfirmedRounds + 1;
         boolean suspect = byzantine
                 ? differing.size() > peers.size() / 3

@@ -143,7 +143,13 @@ public final class GroupHost {
         if (!started || (decided.epoch() == 0 && exchange.known().epoch() == 0 && !ends)) {
             return;
         }
-        exchange.announce(parts.node.now());
+        Replica replica = current.get();
+        // All connected voters of a sleeping group are in its epoch. Other nodes announce their own.
+        if (replica == null
+                || !replica.asleep()
+                || replica.context.history().epoch() < exchange.known().epoch()) {
+            exchange.announce(parts.node.now());
+        }
         if (ends && ending != null) {
             ending.repeat(decided);
         }

@@ -92,7 +92,7 @@ public final class HostedGroups {
                         readLoop,
                         incarnations,
                         new CryptoCounters(),
-                        new SharedByGroups(runtime),
+                        new SharedByGroups(setup, incarnations),
                         failed),
                 opener,
                 opened);

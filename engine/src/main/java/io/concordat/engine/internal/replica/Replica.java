@@ -39,8 +39,6 @@ import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,14 +50,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
-    private static final long SECOND_NANOS = 1_000_000_000;
-    private static final int MAX_ADMIN_REQUESTS = 16;
 
     /** A bundle may be among the entries that another member has executed, so its outcome is unknown. */
     private static final ClientFrames.Refusal CHANGING =
             new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "the configuration is changing", 0, false);
-
-    private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
 
     final ReplicaContext context;
     final Applier applier;
@@ -72,8 +66,7 @@ final class Replica extends ReplicaLoop {
 
     private final Effect.Visitor handler = new FromProtocol();
     private final LogWriter.Listener written = new FromWriter();
-    /** Requests of administrators that the protocol has not answered yet. */
-    private final TreeMap<Long, Consumer<AdminRequest.Outcome>> adminRequests = new TreeMap<>();
+    private final AdminRequests admin = new AdminRequests(this);
 
     private final StateLossMonitor stateLoss;
     private final DurableProgress progress;
@@ -88,6 +81,7 @@ final class Replica extends ReplicaLoop {
     private final ProofService proofs;
     private final StatusReporter reporter;
     private final Readiness readiness;
+    private final Quiescence quiescence;
     private final Ticker ticker;
 
     private volatile Effect.RoleChanged role;
@@ -100,13 +94,10 @@ final class Replica extends ReplicaLoop {
     private boolean ended;
     private boolean replayed;
     private boolean left;
-    private long nextDeadline = Long.MAX_VALUE;
     private boolean answered;
     private boolean diskFull;
     private long lastWrite;
     private long now;
-    private long lastAdminRequest;
-    private long secondsLedBlocked;
 
     /** Called on the loop, in the middle of an input. */
     interface Listener {
@@ -138,7 +129,8 @@ final class Replica extends ReplicaLoop {
                         setup.protocol().proofs(),
                         context.parts().node.verifier());
         this.now = clock.monotonicNanos();
-        this.ticker = new Ticker(context.parts(), this::idleNanos, this::tick);
+        this.quiescence = new Quiescence(context, protocol, this::unoccupied, () -> post(() -> {}));
+        this.ticker = new Ticker(context.parts(), protocol, quiescence, this::tick);
         this.status = protocol.status();
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
         this.stateLoss = new StateLossMonitor(context, protocol);
@@ -244,7 +236,9 @@ final class Replica extends ReplicaLoop {
         peers.open(traffic);
         applier.start();
         ticker.start();
-        loop.schedule(SECOND_NANOS, () -> post(this::eachSecond));
+        new HealthRounds(
+                        this, context.parts(), applier, admin, (to, own) -> peers.send(traffic, to, own.toMessage(), 0))
+                .start();
     }
 
     Admission clients() {
@@ -327,7 +321,10 @@ final class Replica extends ReplicaLoop {
 
     void connected(int node, Transport.PeerHello theirs) {
         if (context.setup().genesis().contains(node)) {
-            stepLater(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
+            post(() -> {
+                step(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
+                quiescence.withdraw();
+            });
         }
     }
 
@@ -365,6 +362,7 @@ final class Replica extends ReplicaLoop {
     void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
         stopped = true;
         left = true;
+        ticker.stop();
         peers.close();
         snapshots.stop();
         gate.release();
@@ -380,6 +378,7 @@ final class Replica extends ReplicaLoop {
     void stop(ErrorCode code, String reason, Runnable then) {
         postAlways(() -> {
             stopped = true;
+            ticker.stop();
             if (!answered) {
                 answered = true;
                 applier.stop();
@@ -392,37 +391,13 @@ final class Replica extends ReplicaLoop {
     }
 
     private void refuseRequests(ClientFrames.Refusal why) {
-        while (!adminRequests.isEmpty()) {
-            adminRequests
-                    .pollFirstEntry()
-                    .getValue()
-                    .accept(new AdminRequest.Outcome.Refused(why.error(), why.message()));
-        }
+        admin.refuseAll(why);
         reads.refuseAll(why);
     }
 
-    /** To {@code node}, 0 for any other. {@code then} runs once another one leads or the transfer failed. */
+    /** See {@link AdminRequests#transferLeadership}. */
     void transferLeadership(int node, Runnable then) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        CompletableFuture<Void> unused = over.thenRun(then);
-        postAlways(() -> {
-            if (stopped || !role.role().leads()) {
-                over.complete(null);
-                return;
-            }
-            loop.schedule(LONGEST_TRANSFER_NANOS, () -> over.complete(null));
-            guarded(() -> request(new AdminRequest.TransferLeadership(node), outcome -> over.complete(null)));
-        });
-    }
-
-    private void request(AdminRequest request, Consumer<AdminRequest.Outcome> requester) {
-        if (adminRequests.size() >= MAX_ADMIN_REQUESTS) {
-            requester.accept(new AdminRequest.Outcome.Refused(
-                    ErrorCode.BUSY, adminRequests.size() + " requests of administrators are open"));
-            return;
-        }
-        adminRequests.put(++lastAdminRequest, requester);
-        step(new Event.AdminRequested(lastAdminRequest, request));
+        admin.transferLeadership(node, then);
     }
 
     private void refreshStatus() {
@@ -438,42 +413,32 @@ final class Replica extends ReplicaLoop {
         }
     }
 
-    private void eachSecond() {
-        applier.divergence.round((to, own) -> peers.send(traffic, to, own.toMessage(), 0));
-        if (!applier.blocking.executionBlocked()) {
-            secondsLedBlocked = 0;
-        } else if (role.role().leads() && ++secondsLedBlocked > 1 && Long.bitCount(secondsLedBlocked) == 1) {
-            // Heartbeats would keep a leader that answers nothing. The intervals grow: all members may be blocked.
-            request(new AdminRequest.TransferLeadership(0), outcome -> {});
-        }
-        loop.schedule(context.parts().untilNext(SECOND_NANOS), () -> post(this::eachSecond));
+    private boolean unoccupied() {
+        return backpressure.held() == 0 && admin.isEmpty() && conditions().all().isEmpty();
     }
 
-    /** Timers of the state machine and of sessions keep their precision. */
-    private long idleNanos() {
-        long nanos = protocol.idleNanos();
-        return nextDeadline - nanos > protocol.proposableTime(clock.monotonicNanos()) ? nanos : 0;
+    @Override
+    boolean asleep() {
+        return ticker.asleep();
     }
 
     private void tick(long due) {
-        if (stopped) {
-            ticker.stop();
-        } else {
-            post(() -> {
-                applier.pauses.since(due);
-                protocol.keepLogAfter(listener.neededAfter());
-                step(new Event.Tick());
-                context.writer().flush();
-                gate.releaseIfRoom();
-                batcher.tick(now);
-                refreshStatus();
-            });
-        }
+        post(() -> {
+            applier.pauses.since(due);
+            protocol.keepLogAfter(listener.neededAfter());
+            step(new Event.Tick());
+            context.writer().flush();
+            gate.releaseIfRoom();
+            batcher.tick(now);
+            refreshStatus();
+            ticker.ticked(now);
+        });
     }
 
     @Override
     void failed(Throwable cause) {
         peers.stop();
+        ticker.stop();
         LOG.error("group {}: the replica has failed and stops", context.group().name(), cause);
         context.fail(cause.toString());
         rethrowFatal(cause);
@@ -488,6 +453,10 @@ final class Replica extends ReplicaLoop {
     @Override
     long step(Event event) {
         now = Math.max(now, clock.monotonicNanos());
+        if (quiescence.beforeStep(now, event instanceof Event.Tick)) {
+            protocol.keepLogAfter(listener.neededAfter());
+            refreshStatus();
+        }
         effects.clear();
         protocol.step(now, event, effects);
         lastWrite = 0;
@@ -673,10 +642,7 @@ final class Replica extends ReplicaLoop {
 
         @Override
         public void on(Effect.AdminDone done) {
-            Consumer<AdminRequest.Outcome> requester = adminRequests.remove(done.requestId());
-            if (requester != null) {
-                requester.accept(done.outcome());
-            }
+            admin.done(done);
         }
 
         @Override
@@ -727,7 +693,8 @@ final class Replica extends ReplicaLoop {
                 boolean settles = !context.settles(continuing) && context.settles(index);
                 continuing = ended ? continuing : index;
                 // A change is in force only when the new voters have committed an entry, so an empty one is due.
-                nextDeadline = context.settles(index) ? deadline : 0;
+                long nextDeadline = context.settles(index) ? deadline : 0;
+                ticker.deadline(nextDeadline);
                 batcher.applied(index, nextDeadline, entries);
                 step(new Event.Applied(index));
                 if (!replayed && index >= context.opened().tail().index()) {
@@ -827,7 +794,7 @@ final class Replica extends ReplicaLoop {
                 from.send(context.frames().adminReply(id, role.leader(), outcome));
             };
             postHere(
-                    () -> request(asked, answer),
+                    () -> admin.request(asked, answer),
                     () -> answer.accept(new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "")));
         }
 

@@ -34,6 +34,9 @@ abstract class ReplicaLoop {
 
     abstract void afterInputs();
 
+    /** Whether ticks are skipped: see {@link Quiescence}. On the loop. */
+    abstract boolean asleep();
+
     /** An input has thrown this. The loop has stopped: nothing may continue with a broken invariant. */
     abstract void failed(Throwable cause);
 

@@ -8,17 +8,23 @@ import io.concordat.runtime.HostRuntime.Loop;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The threads and the memory that the groups of a node share, so that a further group costs little. Thread-safe. */
+/** Threads, memory and heartbeats that the groups of a node share, so that each costs little. Thread-safe. */
 public final class SharedByGroups {
     /** So many groups beside the first have threads of their own. Further ones use the same loops for protocols. */
     private static final int WITH_THREADS = 4;
 
     private final HostRuntime runtime;
+    private final SharedHeartbeats heartbeats;
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();
     private final TreeMap<Long, Budget> pendingByEpoch = new TreeMap<>();
 
-    SharedByGroups(HostRuntime runtime) {
-        this.runtime = runtime;
+    SharedByGroups(HostSetup setup, PeerIncarnations incarnations) {
+        this.runtime = setup.runtime();
+        this.heartbeats = new SharedHeartbeats(setup, incarnations);
+    }
+
+    public SharedHeartbeats heartbeats() {
+        return heartbeats;
     }
 
     synchronized Loop protocolLoop(int group, String name) {

@@ -93,6 +93,10 @@ final class StateComparison {
         }
     }
 
+    synchronized long newestIndex() {
+        return indexes[newest];
+    }
+
     private Fingerprint at(int place) {
         return new Fingerprint(part, indexes[place], values[place]);
     }

@@ -1,34 +1,39 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.protocol.Protocol;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Times the ticks of a replica: every 10 ms, and less often while it is idle. Confined to the loop once started. */
+/**
+ * Times the ticks of a replica: every 10 ms while it is busy, about once per heartbeat while it rests, and rarely
+ * while it sleeps. Confined to the loop once started.
+ */
 final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
     /** Deferred writes and the retries of clients need ticks for a while after the last request. */
     private static final long BUSY_NANOS = 200_000_000;
+    /** PBFT's own heartbeats also correct the drift between the members' clocks. */
+    private static final long LONGEST_SLEEP_NANOS = 30_000_000_000L;
 
     private final GroupParts parts;
-    private final LongSupplier idleNanos;
+    private final Protocol protocol;
+    private final Quiescence quiescence;
     private final LongConsumer tick;
+
     private volatile long due;
     private volatile boolean stopped;
     private long busyUntil;
+    private long deadline = Long.MAX_VALUE;
+    private boolean asleep;
     /** Not null while the next tick is a late one. */
     private Loop.@Nullable Timer resting;
 
-    /**
-     * Starts nothing.
-     *
-     * @param idleNanos see {@link io.concordat.protocol.Protocol#idleNanos}
-     * @param tick is given the time at which it was due
-     */
-    Ticker(GroupParts parts, LongSupplier idleNanos, LongConsumer tick) {
+    /** Starts nothing. {@code tick} is given the time at which it was due, and must lead to {@link #ticked}. */
+    Ticker(GroupParts parts, Protocol protocol, Quiescence quiescence, LongConsumer tick) {
         this.parts = parts;
-        this.idleNanos = idleNanos;
+        this.protocol = protocol;
+        this.quiescence = quiescence;
         this.tick = tick;
         this.busyUntil = parts.node.now() + BUSY_NANOS;
     }
@@ -38,9 +43,10 @@ final class Ticker {
         schedule(TICK_NANOS);
     }
 
-    /** Any thread. */
     void stop() {
         stopped = true;
+        asleep = false;
+        quiescence.withdraw();
     }
 
     /** The replica has written or executed something. */
@@ -48,24 +54,51 @@ final class Ticker {
         busyUntil = now + BUSY_NANOS;
     }
 
-    /** After events: ends a rest that they have disturbed. */
+    /** The cluster time of the next timer of the state machine or of a session. It keeps its precision. */
+    void deadline(long clusterNanos) {
+        deadline = clusterNanos;
+    }
+
+    boolean asleep() {
+        return asleep;
+    }
+
+    void ticked(long now) {
+        quiescence.ticked(now, rest());
+    }
+
+    /** After events: ends a rest or a sleep that they have disturbed, or begins a sleep. */
     void check() {
-        if (resting != null && rest() == 0) {
+        if (resting == null) {
+            return;
+        }
+        long rest = rest();
+        boolean sleeps = rest > 0 && quiescence.permitsSleep();
+        if (sleeps && !asleep) {
+            resting.cancel();
+            resting = schedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
+        } else if (rest == 0 || (asleep && !sleeps)) {
             resting.cancel();
             resting = null;
             schedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
         }
+        asleep = sleeps;
     }
 
     private long rest() {
-        long nanos = parts.rests() && parts.node.now() - busyUntil >= 0 ? idleNanos.getAsLong() : 0;
-        return nanos > TICK_NANOS ? nanos : 0;
+        long nanos = parts.rests() && parts.node.now() - busyUntil >= 0 ? protocol.idleNanos() : 0;
+        return nanos > TICK_NANOS && untilDeadline() > nanos ? nanos : 0;
+    }
+
+    private long untilDeadline() {
+        return deadline - Math.max(0, protocol.proposableTime(parts.node.now()));
     }
 
     private void run() {
         resting = null;
-        tick.accept(due);
+        asleep = false;
         if (!stopped) {
+            tick.accept(due);
             long rest = rest();
             Loop.Timer next = schedule(rest == 0 ? TICK_NANOS : parts.untilNext(rest));
             resting = rest == 0 ? null : next;

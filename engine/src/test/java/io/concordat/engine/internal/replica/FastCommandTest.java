@@ -71,7 +71,7 @@ class FastCommandTest {
                     stage.newLoop("read"),
                     null,
                     new CryptoCounters(),
-                    new SharedByGroups(setup.runtime()),
+                    new SharedByGroups(setup, null),
                     reason -> {});
             ReplicaContext home = new ReplicaContext(new GroupParts(node, opened), opened.start());
             machines.clear();

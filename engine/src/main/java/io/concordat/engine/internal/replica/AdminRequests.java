@@ -1,0 +1,64 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.AdminRequest;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Requests of administrators, and of the node itself, that the protocol has not answered yet. Confined to the loop. */
+final class AdminRequests {
+    private static final int MOST_OPEN = 16;
+    private static final long LONGEST_TRANSFER_NANOS = 5_000_000_000L; // a protocol answers long before
+
+    private final ReplicaLoop replica;
+    private final TreeMap<Long, Consumer<AdminRequest.Outcome>> open = new TreeMap<>();
+    private long last;
+
+    AdminRequests(ReplicaLoop replica) {
+        this.replica = replica;
+    }
+
+    void request(AdminRequest request, Consumer<AdminRequest.Outcome> requester) {
+        if (open.size() >= MOST_OPEN) {
+            requester.accept(new AdminRequest.Outcome.Refused(
+                    ErrorCode.BUSY, open.size() + " requests of administrators are open"));
+            return;
+        }
+        open.put(++last, requester);
+        replica.step(new Event.AdminRequested(last, request));
+    }
+
+    /** To {@code node}, 0 for any other. {@code then} runs once another leads or the transfer failed. Any thread. */
+    void transferLeadership(int node, Runnable then) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        CompletableFuture<Void> unused = over.thenRun(then);
+        replica.postAlways(() -> {
+            if (replica.stopped || !replica.role().role().leads()) {
+                over.complete(null);
+                return;
+            }
+            replica.loop.schedule(LONGEST_TRANSFER_NANOS, () -> over.complete(null));
+            replica.guarded(() -> request(new AdminRequest.TransferLeadership(node), outcome -> over.complete(null)));
+        });
+    }
+
+    void done(Effect.AdminDone done) {
+        Consumer<AdminRequest.Outcome> requester = open.remove(done.requestId());
+        if (requester != null) {
+            requester.accept(done.outcome());
+        }
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+
+    void refuseAll(ClientFrames.Refusal why) {
+        while (!open.isEmpty()) {
+            open.pollFirstEntry().getValue().accept(new AdminRequest.Outcome.Refused(why.error(), why.message()));
+        }
+    }
+}

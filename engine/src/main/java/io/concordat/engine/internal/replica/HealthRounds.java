@@ -1,0 +1,57 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.protocol.AdminRequest;
+import java.util.function.BiConsumer;
+
+/**
+ * Once a second, compares the state with the peers', and gives up the leadership of a replica whose state machine
+ * blocks. Confined to the loop once started.
+ */
+final class HealthRounds {
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    private final ReplicaLoop replica;
+    private final GroupParts parts;
+    private final Applier applier;
+    private final AdminRequests admin;
+    private final BiConsumer<Integer, Fingerprint> send;
+    private long secondsLedBlocked;
+
+    HealthRounds(
+            ReplicaLoop replica,
+            GroupParts parts,
+            Applier applier,
+            AdminRequests admin,
+            BiConsumer<Integer, Fingerprint> send) {
+        this.replica = replica;
+        this.parts = parts;
+        this.applier = applier;
+        this.admin = admin;
+        this.send = send;
+    }
+
+    /** Any thread. */
+    void start() {
+        replica.loop.schedule(SECOND_NANOS, this::due);
+    }
+
+    private void due() {
+        if (replica.stopped) {
+            return;
+        }
+        if (!replica.asleep() || applier.blocking.executionBlocked() || !applier.divergence.skipsRound()) {
+            replica.post(this::round);
+        }
+        replica.loop.schedule(parts.untilNext(SECOND_NANOS), this::due);
+    }
+
+    private void round() {
+        applier.divergence.round(send);
+        if (!applier.blocking.executionBlocked()) {
+            secondsLedBlocked = 0;
+        } else if (replica.role().role().leads() && ++secondsLedBlocked > 1 && Long.bitCount(secondsLedBlocked) == 1) {
+            // Heartbeats would keep a leader that answers nothing. The intervals grow: all members may be blocked.
+            admin.request(new AdminRequest.TransferLeadership(0), outcome -> {});
+        }
+    }
+}
