@@ -57,6 +57,7 @@ public final class PbftProtocol implements Protocol {
     private final StateTransfer transfer;
     private final SnapshotRequests snapshotRequests;
     private final LateVoteFilter lateVotes;
+    private final StartGrace grace;
     private final SortedMap<Integer, Long> incarnations = new TreeMap<>();
     private final Event.Visitor writable = new WhileWritable();
     private final PbftMessage.Visitor fromPeers = new FromPeers();
@@ -85,6 +86,8 @@ public final class PbftProtocol implements Protocol {
         recovery.start(start.recovery(), PbftRecords.explainsView(start));
         this.executed = execution.executed();
         this.lateVotes = new LateVoteFilter(core, execution);
+        this.grace =
+                new StartGrace(core, start.tail().index() > start.boundary().index() + 1 || start.snapshot() != null);
     }
 
     @Override
@@ -244,10 +247,14 @@ public final class PbftProtocol implements Protocol {
                 agreement.resume(changer.begun());
             }
             requests.tick(core.view.active() ? core.view.number() : catchup.viewOfOthers());
-            if (pace.tooSlow(execution.executed(), changer.requestTimeout()) && !catchup.behind()) {
+            boolean behind = catchup.behind();
+            lateVotes.behind(behind);
+            grace.tick(core.now(), behind);
+            boolean excused = grace.excusedAt() > core.now() - changer.requestTimeout() / 2;
+            if (pace.tooSlow(execution.executed(), changer.requestTimeout()) && !behind && !excused) {
                 changer.suspectSlow();
             }
-            changer.tick(core.reserve.waitingSince(requests.oldestSince()));
+            changer.tick(Math.max(grace.excusedAt(), core.reserve.waitingSince(requests.oldestSince())));
             agreement.proposeForwarded();
             transfer.tick();
             boolean snapshotWanted = snapshotRequests.any();
@@ -269,6 +276,7 @@ public final class PbftProtocol implements Protocol {
             if (event.message() instanceof PbftMessage message
                     && core.quorums.contains(event.sender())
                     && core.reserve.admits(message)) {
+                grace.heard(event.sender());
                 message.accept(event.sender(), fromPeers);
             }
         }

@@ -18,6 +18,7 @@ import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.services.Services;
+import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -170,10 +171,12 @@ public final class ClusterCommand {
     /** A learner follows no leader, and may need long to catch up. */
     private static void awaitJoined(ClusterClient client, int node, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (client.nodes().contains(node)
-                && ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout)
-                                .getLeader()
-                        == 0) {
+        while (client.nodes().contains(node)) {
+            StatusReply status = ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout);
+            // A PBFT replica that has left its view alone names no leader, but follows the others.
+            if (status.getLeader() != 0 || (status.getReadyKnown() && status.getConditionsCount() == 0)) {
+                return;
+            }
             if (System.nanoTime() > deadline) {
                 throw new CommandFailed(
                         ErrorCode.NOT_READY, "node " + node + " runs, but follows no leader; see its node.log", "");
