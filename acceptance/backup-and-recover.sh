@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Under each protocol: a backup under load, the loss of all nodes, and two restores of it; then the loss of the majority
 # and `recover`. The data is there, fences grow, and old members and clients are refused. SCALE has no effect.
+#   [PROTOCOLS="raft pbft"] acceptance/backup-and-recover.sh
 . "$(dirname "$0")/lib.sh"
+spare_few_cores
 
 value() { "$CONCORDAT" counter get "$2" --cluster "$1" --timeout 20s -o json | json value; }
 fence() { "$CONCORDAT" lock acquire job --wait 0s --ttl 10m --cluster "$1" --timeout 20s -o json | json fence; }
@@ -33,12 +35,12 @@ stays_out() {
 }
 
 figures=()
-for PROTOCOL in raft pbft; do
+for PROTOCOL in ${PROTOCOLS:-raft pbft}; do
   nodes=$([ $PROTOCOL = raft ] && echo 3 || echo 4)
   old="$WORK/$PROTOCOL" first="$WORK/$PROTOCOL-first" second="$WORK/$PROTOCOL-second" file="$WORK/$PROTOCOL.backup"
   new_cluster $PROTOCOL || exit 1
 
-  "$CONCORDAT" bench --service counter --outstanding 64 --keys 10000 --warmup 0s --duration 12s --cluster "$old" -o json \
+  CONCORDAT_JAVA_OPTIONS=${BENCH_OPTIONS:-} "$CONCORDAT" bench --service counter --outstanding 64 --keys 10000 --warmup 0s --duration 12s --cluster "$old" -o json \
     > "$STATE/$PROTOCOL-bench" &
   load=$!
   "$CONCORDAT" counter add orders 7 --cluster "$old" --timeout 20s > /dev/null
@@ -47,7 +49,7 @@ for PROTOCOL in raft pbft; do
   expect "$PROTOCOL: a backup under load" step $PROTOCOL-backup "$CONCORDAT" backup "$file" --cluster "$old" -o json
   took=$(($(millis) - began))
   expect "$PROTOCOL: the load lost nothing" wait $load
-  "$CONCORDAT" counter add orders 100 --cluster "$old" > /dev/null
+  "$CONCORDAT" counter add orders 100 --cluster "$old" --timeout 20s > /dev/null
 
   kill_nodes "$old" $(seq $nodes)
   mv "$old/node-1" "$WORK/$PROTOCOL-stranger"
@@ -70,7 +72,7 @@ for PROTOCOL in raft pbft; do
   "$CONCORDAT" restore "$file" "$second" > /dev/null && up "$second" || exit 1
   twice=$(fence "$second")
   expect "$PROTOCOL: fences grow over a second restore" test "$twice" -gt "$once"
-  "$CONCORDAT" counter add orders 1 --cluster "$second" > /dev/null
+  "$CONCORDAT" counter add orders 1 --cluster "$second" --timeout 20s > /dev/null
   expect "$PROTOCOL: equal states again" equal_hashes "$second" $nodes
 
   kill_nodes "$second" 1 $(seq 3 $nodes)
@@ -89,4 +91,4 @@ for PROTOCOL in raft pbft; do
 
   figures+=("\"$PROTOCOL\":{\"backupBytes\":$(json bytes < "$STATE/$PROTOCOL-backup"),\"backupMillis\":$took}")
 done
-finish "{${figures[0]},${figures[1]}}"
+finish "{$(IFS=,; echo "${figures[*]}")}"

@@ -3,13 +3,7 @@
 # A script that ends early leaves no bench behind.
 trap 'kill $(jobs -p) 2> /dev/null; tidy_up' EXIT
 
-# All nodes share this machine. On few cores, a starting node would get no CPU beside a bench at full speed and the
-# optimising compilers of the others.
-if [ "$(nproc)" -le 4 ]; then
-  export CONCORDAT_NODE_OPTIONS=${CONCORDAT_NODE_OPTIONS:--XX:TieredStopAtLevel=1}
-  BENCH_OPTIONS=-XX:TieredStopAtLevel=1
-  RATE=${RATE:-40}
-fi
+spare_few_cores && RATE=${RATE:-40}
 
 c() { "$CONCORDAT" "$@" --cluster "$DIR" --timeout 60s -o json; }
 

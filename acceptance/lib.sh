@@ -88,6 +88,14 @@ free_base_port() {
   done
 }
 
+# For scripts that restart nodes and measure no speed. All nodes share this machine, and on few cores a starting node would
+# get no CPU beside the optimising compilers of the others. Returns whether the cores are few.
+spare_few_cores() {
+  [ "$(nproc)" -le 4 ] || return 1
+  export CONCORDAT_NODE_OPTIONS=${CONCORDAT_NODE_OPTIONS:--XX:TieredStopAtLevel=1}
+  BENCH_OPTIONS=-XX:TieredStopAtLevel=1
+}
+
 WORK=$(mktemp -d)
 CLUSTERS=()
 tidy_up() {
