@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It must be deterministic. The result of a command may depend only on the state, the command and its {@link
  * Command#clusterNanos() cluster time}; never on wall clocks, random numbers, threads, object addresses or the order of
- * hash tables. One thread at a time calls it. It must not block or do I/O.
+ * hash tables. One thread at a time calls it. It must not block or do I/O, except in its {@link #durableStore}.
  *
  * <p>If a command throws an exception, its changes of keyed state and its events are dropped, the caller gets {@code
  * FAILED}, and a new machine is opened on the state, unless {@link #rolledBack} keeps the old one. An error of the JVM
@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Keep the state in the {@link KeyedState} given to {@link #open}. State hashes then cost only what has changed, and
  * snapshots write only that. A machine with its own data structure overrides {@link #freeze} and {@link #restore}
  * instead, and is copied in full each time. Such a structure cannot be rolled back, so an exception in {@link #apply},
- * {@link #expire} or {@link #sessionEnded} stops the replica.
+ * {@link #expire} or {@link #sessionEnded} stops the replica. A state that is larger than the heap goes into a {@link
+ * #durableStore}.
  */
 public interface StateMachine {
     /**
@@ -148,6 +149,19 @@ public interface StateMachine {
      */
     default SortedMap<String, Long> metrics() {
         return Collections.emptySortedMap();
+    }
+
+    /**
+     * The store on a disk in which this machine keeps data; null if it has none. All machines and versions of a group
+     * at one member return the same object. Called before {@link #open}, which finds the store at the same index as the
+     * keyed state. The machine may use both, but not {@link #freeze}.
+     *
+     * <p>Only {@link #apply}, {@link #expire}, {@link #sessionEnded} and {@link #restored} may write to the store. An
+     * exception in them or in {@link #nextDeadline} stops the replica: it may come from the disk of this member alone,
+     * and writes to the store cannot be undone. So answer a bad command with a reply.
+     */
+    default @Nullable DurableStore durableStore() {
+        return null;
     }
 
     /** An immutable view of the machine's own data structure, cheap to create; null if all state is keyed. */

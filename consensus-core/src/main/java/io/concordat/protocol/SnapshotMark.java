@@ -36,7 +36,7 @@ public record SnapshotMark(SnapshotId id, Membership membership, long clusterNan
      * @param index the last executed entry, with its {@code term} (PBFT: view) and {@code hash}
      * @param root the state hash; PBFT's checkpoints sign it together with index and hash
      * @param manifest hash of the manifest, which lists the hashes of all chunks
-     * @param bytes of all chunks together
+     * @param bytes of all chunks and a durable store together
      */
     public record SnapshotId(long index, long term, Hash hash, Hash root, Hash manifest, long bytes, int chunks) {
         public static final int CHUNK_BYTES = 1 << 20;

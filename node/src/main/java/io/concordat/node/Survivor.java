@@ -35,7 +35,7 @@ final class Survivor implements SuccessorCluster.States {
         ClusterFile first = directory.epochs().first();
         int self = directory.own().node();
         Verifier verifier = new Ed25519Verifier();
-        LogReplay.Code code = new NodeCode(first, disk, machines);
+        LogReplay.Code code = new NodeCode(first, disk, machines, self);
         StoredLog deciding = Objects.requireNonNull(StoredLog.open(disk, self, first.history(), verifier));
         LogReplay.Result main = replay(disk, deciding, code, "0");
         if (main.state().index() <= 1) {
@@ -102,7 +102,7 @@ final class Survivor implements SuccessorCluster.States {
         return Objects.requireNonNull(groups.get(group.id()));
     }
 
-    private record NodeCode(ClusterFile file, Disk disk, MachineCatalog catalog) implements LogReplay.Code {
+    private record NodeCode(ClusterFile file, Disk disk, MachineCatalog catalog, int self) implements LogReplay.Code {
         @Override
         public Configuration first() throws StorageException {
             return NodeEpochs.first(file, catalog, disk, true);

@@ -37,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -66,8 +67,8 @@ public final class TestCluster implements AutoCloseable {
 
     private final LocalSetup setup;
     private final SortedMap<Integer, TestMember> members = new TreeMap<>();
-    /** What an added member hosts. */
-    private final SortedMap<String, Supplier<StateMachine>> program;
+    /** What an added member hosts, by its number. */
+    private final SortedMap<String, IntFunction<Supplier<StateMachine>>> program;
 
     private final SortedMap<Integer, Node> running = new TreeMap<>();
     private final SortedMap<String, GroupDiagnosis> diagnoses = new ConcurrentSkipListMap<>();
@@ -78,7 +79,7 @@ public final class TestCluster implements AutoCloseable {
     private final AtomicBoolean comparesAtClose = new AtomicBoolean();
     private boolean closed;
 
-    private TestCluster(LocalSetup setup, SortedMap<String, Supplier<StateMachine>> program) {
+    private TestCluster(LocalSetup setup, SortedMap<String, IntFunction<Supplier<StateMachine>>> program) {
         this.setup = setup;
         this.program = new TreeMap<>(program);
         this.clients = new LocalClients(setup, setup.first().history(), runtime, callbacks);
@@ -98,7 +99,7 @@ public final class TestCluster implements AutoCloseable {
     public static final class Builder {
         private final String protocol;
         private final int members;
-        private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
+        private final SortedMap<String, IntFunction<Supplier<StateMachine>>> machines = new TreeMap<>();
         private final SortedMap<String, String> settings = new TreeMap<>();
         private List<String> services = List.of();
         private boolean statesMayDiffer;
@@ -116,7 +117,16 @@ public final class TestCluster implements AutoCloseable {
          * come with {@link TestCluster#deploy}.
          */
         public Builder host(String name, Supplier<StateMachine> machine) {
-            machines.put(name, machine);
+            return hostPerMember(name, member -> machine);
+        }
+
+        /**
+         * As {@link #host}, for a machine with a {@link io.concordat.api.DurableStore}. {@code members} is called once
+         * with the number of each member, also of added ones. It opens that member's store, which the test closes
+         * after the cluster, and returns the supplier of the machines that use it.
+         */
+        public Builder hostPerMember(String name, IntFunction<Supplier<StateMachine>> members) {
+            machines.put(name, members);
             if (name.equals("main")) {
                 services = List.of();
             }
@@ -300,7 +310,7 @@ public final class TestCluster implements AutoCloseable {
 
     private synchronized void startNew(int member, Ed25519Key key) {
         TestMember added = new TestMember(member, key, clients.history(), this::diagnosed);
-        added.program.putAll(program);
+        program.forEach((group, machines) -> added.program.put(group, machines.apply(member)));
         members.put(member, added);
         start(member);
     }
@@ -335,7 +345,7 @@ public final class TestCluster implements AutoCloseable {
     public void deploy(String group, List<Supplier<StateMachine>> versions) {
         List<Integer> restarted;
         synchronized (this) {
-            program.put(group, new MachineVersions(versions));
+            program.put(group, member -> new MachineVersions(versions));
             members.values().forEach(member -> member.program.put(group, new MachineVersions(versions)));
             restarted = List.copyOf(running.keySet());
         }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /**
  * An open backup. The file is a title line, parts, and the SHA-256 of all that. Each part begins with its length, u32.
  * The first part is the {@link BackupHead}. For each of its groups there follow the id of a snapshot, its manifest, and
- * its chunks, as nodes store them.
+ * its chunks, as nodes store them. If the id names more bytes, the pieces of a durable store follow.
  */
 public final class BackupFile implements Closeable {
     private static final String NAME = "concordat-backup ";
@@ -57,6 +57,14 @@ public final class BackupFile implements Closeable {
             List<Part> chunks = new ArrayList<>();
             while (chunks.size() < Math.min(id.chunks(), MAX_MANIFEST / Hash.LENGTH)) {
                 chunks.add(next(SnapshotId.CHUNK_BYTES));
+            }
+            long missing = id.bytes() - chunks.stream().mapToLong(Part::length).sum();
+            for (; missing > 0; missing -= SnapshotId.CHUNK_BYTES) {
+                Part piece = next(SnapshotId.CHUNK_BYTES);
+                if (piece.length() != Math.min(missing, SnapshotId.CHUNK_BYTES)) {
+                    throw new MalformedException("the snapshot of group " + group.name() + " lacks bytes");
+                }
+                chunks.add(piece);
             }
             groups.put(group.id(), new Parts(id, manifest, chunks));
         }
@@ -159,7 +167,7 @@ public final class BackupFile implements Closeable {
         return read(parts(group).manifest());
     }
 
-    /** {@code number} is less than {@link SnapshotId#chunks}. */
+    /** From {@link SnapshotId#chunks} on, a piece of the durable store. */
     public Bytes chunk(int group, int number) throws IOException {
         return read(parts(group).chunks().get(number));
     }

@@ -67,7 +67,8 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
                     out.head(new BackupHead(history, present, Instant.now()));
                 }
                 CommonSnapshot.Found found = new CommonSnapshot(client, present, group, timeout).find();
-                new SnapshotDownload(Administration.through(client), group, found, timeout).copyTo(out);
+                new SnapshotDownload(Administration.through(client), group, found, timeout)
+                        .copyTo(out, present.roster().oneCorrect());
                 indexes.put(group.name(), found.id().index());
             } finally {
                 ClientShutdown.closeAll(List.of(client));

@@ -17,10 +17,16 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Copies one snapshot into a backup, a chunk at a time. The id proves the manifest and the manifest each chunk, so no
  * source is trusted. Sources take turns, because a node keeps a snapshot only while it is read. Blocks.
+ *
+ * <p>Only the state machine can check the content of a durable store. So each piece of it comes from so many sources
+ * that a correct one is among them.
  */
 final class SnapshotDownload {
     /** A manifest ends with an entry per chunk: section u32, length u32, hash, checksum u32. */
@@ -44,18 +50,57 @@ final class SnapshotDownload {
         this.sources = new ArrayDeque<>(found.sources());
     }
 
-    void copyTo(BackupWriter out) throws IOException {
+    /** {@code oneCorrect}: among so many sources one is correct. */
+    void copyTo(BackupWriter out, int oneCorrect) throws IOException {
         Bytes manifest = piece(StoredSnapshots.MANIFEST, id.manifest());
         out.snapshot(id, manifest);
+        long missing = id.bytes();
         for (int number = 0; number < id.chunks(); number++) {
             int entry = manifest.length() - (id.chunks() - number) * ENTRY_BYTES;
-            out.chunk(piece(number, new Hash(manifest.slice(entry + 8, Hash.LENGTH))));
+            Bytes chunk = piece(number, new Hash(manifest.slice(entry + 8, Hash.LENGTH)));
+            out.chunk(chunk);
+            missing -= chunk.length();
+        }
+        for (int number = id.chunks(); missing > 0; number++, missing -= SnapshotId.CHUNK_BYTES) {
+            out.chunk(pieceOfStore(number, (int) Math.min(missing, SnapshotId.CHUNK_BYTES), oneCorrect));
         }
     }
 
+    /** A node reads its store from the beginning and cannot step in later, so all sources are asked for each piece. */
+    private Bytes pieceOfStore(int number, int length, int oneCorrect) {
+        SortedMap<Integer, CompletableFuture<Bytes>> asked = new TreeMap<>();
+        Duration limit = sources.size() > oneCorrect ? Collections.min(List.of(timeout, ONE_OF_SEVERAL)) : timeout;
+        for (int node : sources) {
+            asked.put(node, nodes.operation(node, NodeOperations.SNAPSHOT_PIECE, question(number), limit));
+        }
+        SortedMap<Integer, Bytes> answers = new TreeMap<>();
+        asked.forEach((node, answer) -> {
+            try {
+                answers.put(node, Blocking.await(answer));
+            } catch (ClientException e) {
+                sources.remove(node);
+                failures.append("; node ").append(node).append(": ").append(e.getMessage());
+            }
+        });
+        for (Bytes content : answers.values()) {
+            if (content.length() == length && Collections.frequency(answers.values(), content) >= oneCorrect) {
+                sources.removeIf(node -> !content.equals(answers.get(node)));
+                return content;
+            }
+        }
+        throw new ClientException(
+                ErrorCode.NOT_READY,
+                "group " + group.name() + ": a backup needs equal bytes of the durable store at " + id.index()
+                        + " from " + oneCorrect + " of the nodes, and " + answers.keySet() + " have answered"
+                        + failures);
+    }
+
+    private Bytes question(int number) {
+        return id.encode(new ByteWriter(160).u32(group.id())).u32(number).toBytes();
+    }
+
     private Bytes piece(int number, Hash expected) {
-        Bytes question =
-                id.encode(new ByteWriter(160).u32(group.id())).u32(number).toBytes();
+        Bytes question = question(number);
         for (Integer node = sources.poll(); node != null; node = sources.poll()) {
             Duration limit = sources.isEmpty() ? timeout : Collections.min(List.of(timeout, ONE_OF_SEVERAL));
             String failure = "it has sent other bytes than those of the snapshot";

@@ -40,6 +40,12 @@ public final class Services implements StateMachine {
     public Services(SortedMap<String, ? extends StateMachine> byName) {
         byName.forEach((name, machine) ->
                 mounted.put(prefix(name), Objects.requireNonNull(machine, () -> "service " + name + " is null")));
+        byName.forEach((name, machine) -> {
+            if (machine.durableStore() != null) {
+                throw new IllegalArgumentException(
+                        "service " + name + " has a durable store; host it as a group of its own");
+            }
+        });
         this.names = String.join(", ", byName.keySet());
     }
 

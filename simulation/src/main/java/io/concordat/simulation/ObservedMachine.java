@@ -1,6 +1,7 @@
 package io.concordat.simulation;
 
 import io.concordat.api.Command;
+import io.concordat.api.DurableStore;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
@@ -78,6 +79,11 @@ final class ObservedMachine implements StateMachine {
         if (services != null) {
             services.open(state.scoped(SERVICES));
         }
+    }
+
+    @Override
+    public @Nullable DurableStore durableStore() {
+        return machine.durableStore();
     }
 
     @Override

@@ -121,7 +121,7 @@ final class SimulatedEpochHost implements EpochHost {
                 group.id(),
                 group.name(),
                 () -> new ObservedMachine(
-                        world.plan.workload.machine(),
+                        node.machines(group.id()),
                         group.id() == SimulatedWorld.GROUP ? world.newServices(configuration, build) : null,
                         build,
                         configuration.epoch(),

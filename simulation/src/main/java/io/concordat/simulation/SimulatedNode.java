@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
@@ -29,7 +30,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +50,7 @@ final class SimulatedNode {
     final ReplicaMonitor monitor;
 
     private final List<ReplicaMonitor> monitors = new ArrayList<>();
+    private final Map<Integer, Supplier<StateMachine>> machines = new TreeMap<>();
     private final SimulatedWorld world;
     private final boolean byzantine;
     private Incarnation incarnation;
@@ -94,6 +99,14 @@ final class SimulatedNode {
             return "down";
         }
         return votes() || monitor.running() ? monitor.role().name().toLowerCase(Locale.ROOT) : "learner";
+    }
+
+    /** The same over all incarnations, as a durable store must be. */
+    Supplier<StateMachine> machines(int group) {
+        Supplier<Supplier<StateMachine>> perMember = world.plan.perMember;
+        return perMember == null
+                ? world.plan.workload.machine()
+                : machines.computeIfAbsent(group, same -> perMember.get());
     }
 
     ReplicaMonitor monitor(int group) {

@@ -77,6 +77,15 @@ public final class Simulation {
         return changed(p -> p.workload = other);
     }
 
+    /**
+     * Replaces the machine of the workload by one with a {@link io.concordat.api.DurableStore}. {@code members} is
+     * called once for each group of each node of each seed. It makes a store, and returns the supplier of the machines
+     * that use it. The simulator injects no faults into a store and does not close it, so keep it in memory.
+     */
+    public Simulation machinesPerMember(Supplier<Supplier<StateMachine>> members) {
+        return changed(p -> p.perMember = members);
+    }
+
     public Simulation nodes(int number) {
         return changed(p -> p.nodes = number);
     }

@@ -1,10 +1,12 @@
 package io.concordat.simulation;
 
+import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolFactory;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link Simulation} has set. Only {@link #with} changes fields, in a copy. */
@@ -26,6 +28,10 @@ final class SimulationPlan implements Cloneable {
 
     boolean services;
     Workload workload = Workload.registers();
+    /** Replaces the machine of the workload. */
+    @Nullable
+    Supplier<Supplier<StateMachine>> perMember;
+
     Settings settings = Settings.NONE;
     boolean sync = true;
     Trace trace = Trace.NONE;

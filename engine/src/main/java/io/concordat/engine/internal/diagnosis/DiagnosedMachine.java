@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.diagnosis;
 
 import io.concordat.api.Command;
+import io.concordat.api.DurableStore;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
@@ -168,6 +169,12 @@ public final class DiagnosedMachine implements StateMachine {
     @Override
     public SortedMap<String, Long> metrics() {
         return reported("metrics", null, machine::metrics);
+    }
+
+    @Override
+    public @Nullable DurableStore durableStore() {
+        return reported("durableStore", null, () -> Optional.ofNullable(machine.durableStore()))
+                .orElse(null);
     }
 
     @Override

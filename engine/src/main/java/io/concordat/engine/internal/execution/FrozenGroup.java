@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * A group's whole state at one index. Immutable; thread-safe.
  *
  * @param view all keyed state, sessions and configuration included
- * @param own the view of a machine that keeps a structure of its own, or null
+ * @param own the view of a machine that keeps a structure of its own, or null. In a restore it may be the content of
+ *     a durable store
  */
 public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nullable Frozen own) {
     private static final Bytes DOMAIN = Bytes.utf8("concordat/group/1\n");
@@ -28,7 +30,7 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
     /**
      * What a snapshot of this is to give, in short.
      *
-     * @param bytes of all chunks together
+     * @param bytes of all chunks and a durable store together
      */
     public record Content(Hash root, long bytes) {}
 
@@ -39,7 +41,8 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
     public Content content() {
         Frozen structure = own;
         if (structure == null) {
-            return new Content(view.root(), view.bytes());
+            Summary store = StoreRecord.read(view);
+            return new Content(view.root(), view.bytes() + (store == null ? 0 : store.bytes()));
         }
         MessageDigest sha = Hash.newDigest();
         CountingStream count = new CountingStream();

@@ -105,7 +105,7 @@ public final class GroupMachine {
         state.writable(true);
         Restoration restored = Restoration.read(state);
         MachineSource source = restored != null
-                ? new MachineSource(machines.machines(), machines.calls(), restored.newRules())
+                ? machines.withNewRules(restored.newRules())
                 : marked == null || end != null ? machines : machines.after(marked.version());
         this.user = new UserMachine(source, state, execution, quota, changes);
         this.changedByOpen = state.fingerprint() != before;
@@ -184,7 +184,7 @@ public final class GroupMachine {
     /** Copies those of the visited entries that {@link #contradiction} compares. */
     public static View.Visitor copyingFacts(KeyedState to) {
         return (key, value) -> {
-            if (key.equals(GroupFacts.KEY) || key.equals(GroupFacts.CONFIGURATION_KEY)) {
+            if (key.equals(GroupFacts.KEY) || key.equals(GroupFacts.CONFIGURATION_KEY) || key.equals(StoreRecord.KEY)) {
                 to.put(key, value);
             }
             return true;
@@ -249,6 +249,7 @@ public final class GroupMachine {
         List<SessionEvents> events = sessions.flush();
         facts = facts.after(batch.index(), now, entry.hash(), sessions.firstRevision());
         state.put(GroupFacts.KEY, facts.encode());
+        user.recordStore();
         state.writable(false);
         broken = false;
         changes.publish(batch.index(), now);
@@ -476,6 +477,13 @@ public final class GroupMachine {
     public FrozenGroup freeze() {
         Invariant.check(!broken, "a state whose last batch failed was frozen");
         return new FrozenGroup(facts.index(), facts.effectiveNanos(), state.freeze(), user.freeze());
+    }
+
+    /** As {@link #freeze}, for a snapshot: a durable store saves a checkpoint first. */
+    public FrozenGroup freezeDurably() {
+        FrozenGroup frozen = freeze();
+        user.saveStore();
+        return frozen;
     }
 
     public boolean isOpen(Bytes session) {

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 
@@ -43,7 +44,9 @@ public final class MachineFailure extends RuntimeException {
 
     /** For a failure while a node starts. */
     public StartRefused refusal() {
-        ErrorCode code = thrown instanceof IllegalArgumentException ? ErrorCode.USAGE : ErrorCode.INTERNAL;
+        ErrorCode code = thrown instanceof StorageException ofStore
+                ? ofStore.code()
+                : thrown instanceof IllegalArgumentException ? ErrorCode.USAGE : ErrorCode.INTERNAL;
         return new StartRefused(code, String.valueOf(getMessage()), Thrown.printable(thrown));
     }
 }

@@ -27,11 +27,6 @@ final class MachineOpener {
         this.state = state;
     }
 
-    /** Throws {@link MachineFailure}, and then leaves the state unchanged. */
-    StateMachine open(boolean keepWrites) {
-        return open(source.create(), keepWrites);
-    }
-
     /**
      * Replaces a machine whose writes were rolled back. If no machine opens, {@code used} continues: the cause is
      * usually in the state, so stopping would stop all replicas, and again at each start.
@@ -52,7 +47,8 @@ final class MachineOpener {
         return used;
     }
 
-    private StateMachine open(StateMachine machine, boolean keepWrites) {
+    /** Throws {@link MachineFailure}, and then leaves the state unchanged. */
+    StateMachine open(StateMachine machine, boolean keepWrites) {
         FrozenState before = state.freeze();
         writes = 0;
         call(machine, before);

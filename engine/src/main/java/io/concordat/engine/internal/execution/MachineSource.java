@@ -1,7 +1,10 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.DurableStore;
 import io.concordat.api.StateMachine;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the machines of a group come from, and how they are called.
@@ -9,8 +12,13 @@ import java.util.function.Supplier;
  * @param newRules whether the rules of execution, such as the machine's version, have changed at the state that is
  *     opened. All members open a machine at that point, so it may write in {@code open}
  */
-public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls, boolean newRules) {
+public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls, boolean newRules, StoreKeeper keeper) {
     private static final int MAX_VERSION = 64 << 10;
+
+    /** For machines without a durable store. */
+    public MachineSource(Supplier<StateMachine> machines, MachineCalls calls, boolean newRules) {
+        this(machines, calls, newRules, StoreKeeper.NONE);
+    }
 
     /** For a state outside a running replica. */
     public MachineSource(Supplier<StateMachine> machines) {
@@ -38,8 +46,22 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
 
     /** For the first state of an epoch, whose predecessor has run {@code earlier}. */
     MachineSource after(String earlier) {
-        return new MachineSource(
-                machines, calls, !calls.reading("version", create()::version).equals(earlier));
+        return withNewRules(!calls.reading("version", create()::version).equals(earlier));
+    }
+
+    MachineSource withNewRules(boolean changed) {
+        return new MachineSource(machines, calls, changed, keeper);
+    }
+
+    /** As {@link StateMachine#durableStore}. Throws {@link MachineFailure}. */
+    public @Nullable DurableStore store() {
+        return storeOf(create());
+    }
+
+    @Nullable
+    DurableStore storeOf(StateMachine machine) {
+        return calls.reading("durableStore", () -> Optional.ofNullable(machine.durableStore()))
+                .orElse(null);
     }
 
     StateMachine create() {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * same exception occurs on all replicas.
  *
  * <p>Two cases stop the replica instead: errors that may occur on one replica only (out of memory, a missing class),
- * and a machine with a structure of its own, which cannot be rolled back.
+ * and a machine with a structure or a durable store of its own, which cannot be rolled back.
  */
 public final class UserMachine {
     private static final int MAX_FIGURES = 1_000;
@@ -35,6 +35,7 @@ public final class UserMachine {
     private final MerkleState state;
     private final CurrentCommand moment;
     private final ChangeRecorder changes;
+    private final @Nullable MachineStore store;
     private StateQuota quota;
     private StateMachine machine;
     private boolean checkingDeadlines;
@@ -49,8 +50,32 @@ public final class UserMachine {
         this.moment = moment;
         this.quota = quota;
         this.changes = changes;
-        this.machine = opener.open(moment.index() == 0 || source.newRules());
+        StateMachine first = source.create();
+        this.store = MachineStore.open(source, first, moment.index(), state);
+        this.machine = opener.open(first, moment.index() == 0 || source.newRules());
+        if (store != null) {
+            store.opened(machine);
+        }
         moment.drop();
+    }
+
+    /** The commands of a batch are executed. A failure stops the replica. */
+    void recordStore() {
+        if (store != null) {
+            store.record(state);
+        }
+    }
+
+    /** Throws {@link MachineFailure}, after logging it. */
+    void saveStore() {
+        try {
+            if (store != null && StoreRecord.read(state) != null) {
+                store.save(moment.index());
+            }
+        } catch (MachineFailure e) {
+            calls.report(e, moment.index(), "This state gets no snapshot, and the log is kept.");
+            throw e;
+        }
     }
 
     /** Empty when the machine throws. */
@@ -98,7 +123,7 @@ public final class UserMachine {
     /** Only a machine with a structure of its own has a reason to override {@code freeze}, and so to fail in it. */
     boolean hasOwnStructure() {
         try {
-            return freeze() != null;
+            return store != null || freeze() != null;
         } catch (MachineFailure e) {
             return true;
         }
@@ -179,6 +204,10 @@ public final class UserMachine {
             return OptionalLong.of(keepWrites ? calls.writing("nextDeadline", machine::nextDeadline) : tryDeadline());
         } catch (MachineFailure e) {
             e.rethrowIfLocal();
+            if (store != null) {
+                // The disk may have failed here alone, and the other replicas would run the timer.
+                throw new ApplyFailedException("the search for a timer", moment.index(), e);
+            }
             state.undo();
             calls.report(e, moment.index(), "No timer of this group runs while it fails.");
             return OptionalLong.empty();

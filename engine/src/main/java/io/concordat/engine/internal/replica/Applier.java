@@ -157,7 +157,8 @@ final class Applier {
 
     private GroupMachine carry(EndedState from) {
         HostSetup setup = context.setup();
-        MachineSource machines = new MachineSource(context.group().machines(), calls, false);
+        MachineSource machines = new MachineSource(
+                context.group().machines(), calls, false, context.store().checkpoints());
         GroupMachine opened = GroupMachine.continuing(
                 from.frozen(), context.groupContext(), setup.limits(), setup.settings(), machines);
         opened.continueChangesOf(context.group().changes());
@@ -169,7 +170,11 @@ final class Applier {
 
     private GroupMachine open(@Nullable LoadedSnapshot from) {
         HostSetup setup = context.setup();
-        MachineSource machines = new MachineSource(context.group().machines(), calls, from != null && from.newRules());
+        MachineSource machines = new MachineSource(
+                context.group().machines(),
+                calls,
+                from != null && from.newRules(),
+                context.store().checkpoints());
         GroupMachine opened = from == null
                 ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
                 : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
+import io.concordat.api.DurableStore;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.change.Configuration;
@@ -16,6 +17,7 @@ import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import java.io.IOException;
@@ -178,7 +180,15 @@ final class ChangeReadiness {
             } else {
                 replica.context.parts().loop("hash").execute(() -> {
                     try {
-                        if (before == null) {
+                        StoreCheckpoints checkpoints = before == null
+                                ? new StoreCheckpoints(setup.cluster(), group.id(), setup.self())
+                                : replica.context.store().checkpoints();
+                        DurableStore store =
+                                group.services().isEmpty() || checkpoints.inUse() ? machines.store() : null;
+                        if (store != null || checkpoints.inUse()) {
+                            // A store has one working state, so no second machine can be opened on it.
+                            checkpoints.requireContinuation(store);
+                        } else if (before == null) {
                             GroupMachine.empty(context, setup.limits(), setup.settings(), machines);
                         } else if (group.equals(before) && machines.isOneObject()) {
                             // A machine that was passed as one object must not be opened while it runs.
@@ -187,7 +197,7 @@ final class ChangeReadiness {
                             GroupMachine.continuing(frozen, context, setup.limits(), setup.settings(), machines);
                         }
                         tried.complete(null);
-                    } catch (RuntimeException | LinkageError | AssertionError e) {
+                    } catch (IOException | RuntimeException | LinkageError | AssertionError e) {
                         tried.completeExceptionally(new StartRefused(
                                 ErrorCode.USAGE,
                                 "group " + group.name() + " cannot continue on its state: " + Thrown.describe(e)));

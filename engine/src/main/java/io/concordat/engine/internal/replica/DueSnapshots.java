@@ -152,7 +152,7 @@ final class DueSnapshots {
     private void take(GroupMachine machine) {
         FrozenGroup frozen;
         try {
-            frozen = machine.freeze();
+            frozen = machine.freezeDurably();
         } catch (MachineFailure e) {
             refuse(String.valueOf(e.getMessage()));
             return;

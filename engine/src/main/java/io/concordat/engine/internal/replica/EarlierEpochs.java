@@ -138,6 +138,6 @@ record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, Sna
 
     private MachineSource machines(HostSetup setup, boolean newRules) {
         HostedGroup group = ReplicaStart.group(setup, history.group());
-        return new MachineSource(group.machines(), new MachineCalls(group.name()), newRules);
+        return new MachineSource(group.machines(), new MachineCalls(group.name()), newRules, store.checkpoints());
     }
 }

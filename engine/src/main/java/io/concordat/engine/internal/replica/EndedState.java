@@ -21,6 +21,6 @@ record EndedState(FrozenGroup frozen, Membership membership, LogTail last) {
 
     /** Throws {@link MachineFailure} if the user's machine cannot be frozen. */
     static EndedState of(GroupMachine machine, LogTail last) {
-        return new EndedState(machine.freeze(), Objects.requireNonNull(machine.membership()), last);
+        return new EndedState(machine.freezeDurably(), Objects.requireNonNull(machine.membership()), last);
     }
 }

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
 import io.concordat.batch.LogEntry;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.epoch.BaseFetch;
 import io.concordat.engine.internal.epoch.EpochLinks;
@@ -14,6 +15,7 @@ import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +88,10 @@ final class EpochCatchUp {
 
     private void fetchBase(EpochHistory known) {
         if (base == null) {
+            parts.snapshots.store.checkpoints().findWith(() -> {
+                Configuration newest = Objects.requireNonNull(known.configuration());
+                return ReplicaStart.store(parts.node.epochs().setup(newest), parts.id);
+            });
             base = new BaseFetch(known, links, fetching, parts.snapshots.store, mark -> {
                 if (goal != null && goal.epoch() == known.epoch()) {
                     abandon();

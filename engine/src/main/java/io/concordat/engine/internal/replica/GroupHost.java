@@ -320,6 +320,7 @@ public final class GroupHost {
     public void stop(ErrorCode code, String reason, Runnable then) {
         stopped = true;
         parts.peers.stop();
+        parts.snapshots.store.checkpoints().stop();
         Replica replica = current.get();
         if (replica == null) {
             parts.loop.execute(then);

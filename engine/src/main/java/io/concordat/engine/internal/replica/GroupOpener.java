@@ -21,6 +21,7 @@ import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.log.Watermark;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.LogWrite.RecordOp;
@@ -92,8 +93,12 @@ final class GroupOpener {
     OpenedGroup unbegun(GroupDefinition group, EpochHistory first, Watermark.OwnIncarnations starts, boolean fresh)
             throws IOException {
         OpenedLog log = RecordLog.unbegun(logSetup(first), starts, fresh);
-        return new OpenedGroup(
-                group, first, false, log, SnapshotStore.open(host.disk().snapshots(group.id())), null);
+        return new OpenedGroup(group, first, false, log, snapshots(group), null);
+    }
+
+    private SnapshotStore snapshots(GroupDefinition group) throws IOException {
+        return SnapshotStore.open(
+                host.disk().snapshots(group.id()), new StoreCheckpoints(host.cluster(), group.id(), host.self()));
     }
 
     private LogSetup logSetup(EpochHistory history) {
@@ -121,15 +126,16 @@ final class GroupOpener {
             throws IOException, StartRefused {
         LogSetup logSetup = logSetup(entered).in(entered);
         OpenedLog log = RecordLog.open(logSetup);
-        SnapshotStore store = SnapshotStore.open(host.disk().snapshots(group.id()));
+        SnapshotStore store = snapshots(group);
         if (!runs(entered, log, newest)) {
             return new OpenedGroup(group, entered, true, log, store, null);
         }
         HostSetup setup = epochs.setup(configuration(entered));
+        store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
         log = new EarlierEpochs(epochs, host, entered, store).cut(log);
         LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
         if (entered.epoch() == 0) {
-            if (adoptsRules(setup, ReplicaStart.group(setup, group.id()), log, restored)) {
+            if (adoptsRules(setup, ReplicaStart.group(setup, group.id()), log, restored, store)) {
                 restored = null; // the heap may not hold it twice
                 log = RecordLog.open(logSetup);
                 restored = LoadedSnapshot.SnapshotStart.load(store, log);
@@ -165,11 +171,12 @@ final class GroupOpener {
     }
 
     private static boolean adoptsRules(
-            HostSetup setup, HostedGroup group, OpenedLog log, @Nullable LoadedSnapshot restored)
+            HostSetup setup, HostedGroup group, OpenedLog log, @Nullable LoadedSnapshot restored, SnapshotStore store)
             throws StorageException {
         Limits limits = setup.limits();
         GroupContext context = ReplicaStart.context(setup, group.id());
-        MachineSource machines = new MachineSource(group.machines(), new MachineCalls(group.name()), true);
+        MachineSource machines =
+                new MachineSource(group.machines(), new MachineCalls(group.name()), true, store.checkpoints());
         Supplier<GroupMachine> state = () -> restored == null
                 ? GroupMachine.empty(context, limits, setup.settings(), machines)
                 : restored.restore(context, limits, setup.settings(), machines);

@@ -32,6 +32,7 @@ final class GroupParts {
         this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = new PeerTraffic(node, opened.known());
         this.snapshots = new KeptSnapshots(node, opened, (to, message) -> loop.execute(() -> peers.send(to, message)));
+        snapshots.store.importOn(task -> loop("store").execute(task));
         conditions.onReadinessChange(this::roleChanged);
     }
 

@@ -46,6 +46,7 @@ final class KeptSnapshots {
         long oldest = marks.oldest(synced);
         Set<SnapshotId> pinned = server.pinned();
         pool.execute(() -> {
+            server.closeIdleStreams();
             Manifest base = store.base(boundary);
             if (base != null) {
                 pinned.add(base.id());

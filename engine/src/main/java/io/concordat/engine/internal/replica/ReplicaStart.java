@@ -1,9 +1,12 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.api.DurableStore;
 import io.concordat.batch.GroupContext;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.protocol.LogWrite.RecordOp;
@@ -37,6 +40,12 @@ record ReplicaStart(
                 .filter(group -> group.id() == id)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("this node has no state machine for group " + id));
+    }
+
+    /** Of the machines of a group; null if they have none. */
+    static @Nullable DurableStore store(HostSetup setup, int id) {
+        HostedGroup group = group(setup, id);
+        return new MachineSource(group.machines(), new MachineCalls(group.name()), false).store();
     }
 
     HostedGroup group() {

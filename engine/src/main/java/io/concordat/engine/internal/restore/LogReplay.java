@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.restore;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
@@ -21,6 +22,7 @@ import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -28,23 +30,26 @@ import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the whole log of a stopped node, each entry under the rules of its epoch. Entries that were never committed
  * are executed too, because this node cannot tell them from acknowledged ones. Entries after a change that has ended
- * their epoch are void. Changes nothing on the disk.
+ * their epoch are void. Changes nothing on the disk; a durable store gets one more checkpoint.
  */
 public final class LogReplay {
     private final Disk disk;
     private final StoredLog log;
     private final EpochHistory history;
     private final Code code;
+    private final StoreCheckpoints checkpoints;
     private long epoch;
     private GroupMachine machine;
 
@@ -54,6 +59,9 @@ public final class LogReplay {
         Configuration first() throws StorageException;
 
         Limits limits(Settings agreed);
+
+        /** The number of the node. */
+        int self();
 
         Supplier<StateMachine> machines(GroupDefinition group, Settings agreed);
     }
@@ -69,6 +77,10 @@ public final class LogReplay {
         this.log = log;
         this.history = log.history();
         this.code = code;
+        this.checkpoints =
+                new StoreCheckpoints(history.context(history.epoch()).cluster(), history.group(), code.self());
+        this.epoch = history.epoch();
+        checkpoints.findWith(() -> machines(false).store());
         LoadedSnapshot loaded = snapshot();
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
@@ -86,17 +98,36 @@ public final class LogReplay {
         log.each(replay::execute);
         EpochEnd end = replay.machine.end();
         return new Result(
-                replay.machine.freeze(), replay.definition(), end == null ? replay.configuration() : end.next());
+                whole(replay.machine, replay.checkpoints),
+                replay.definition(),
+                end == null ? replay.configuration() : end.next());
     }
 
     /** The state of a group after its first entry, for a group of which the node has nothing. */
     public static Result empty(Bytes cluster, Configuration configuration, GroupDefinition group, Code code) {
         GroupContext context = new GroupContext(cluster, group.id(), configuration.epoch());
         Settings agreed = configuration.settings();
-        GroupMachine machine = GroupMachine.empty(
-                context, code.limits(agreed), Revisions.settings(configuration), code.machines(group, agreed));
+        StoreCheckpoints checkpoints = new StoreCheckpoints(cluster, group.id(), code.self());
+        MachineSource machines =
+                new MachineSource(code.machines(group, agreed), new MachineCalls(group.name()), false, checkpoints);
+        GroupMachine machine =
+                GroupMachine.empty(context, code.limits(agreed), Revisions.settings(configuration), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
-        return new Result(machine.freeze(), group, configuration);
+        return new Result(whole(machine, checkpoints), group, configuration);
+    }
+
+    /** The state with the content of its durable store, if it has one. */
+    private static FrozenGroup whole(GroupMachine machine, StoreCheckpoints checkpoints) {
+        FrozenGroup frozen = machine.freezeDurably();
+        Summary store = StoreRecord.read(frozen.view());
+        if (store == null) {
+            return frozen;
+        }
+        return new FrozenGroup(frozen.index(), frozen.effectiveNanos(), frozen.view(), out -> {
+            try (InputStream in = checkpoints.read(frozen.index(), store)) {
+                in.transferTo(out);
+            }
+        });
     }
 
     private void execute(LogEntry entry) throws StorageException {
@@ -130,7 +161,7 @@ public final class LogReplay {
     private @Nullable LoadedSnapshot snapshot() throws IOException {
         LogStart start = log.start();
         LogTail boundary = start == null ? LogTail.EMPTY : start.boundary();
-        SnapshotStore store = SnapshotStore.open(disk.snapshots(history.group()));
+        SnapshotStore store = SnapshotStore.open(disk.snapshots(history.group()), checkpoints);
         // The base may not be marked yet. With it, no code of an earlier epoch is needed.
         Manifest base = store.base(history.boundary(history.epoch()));
         String damage = "its manifest is missing or damaged";
@@ -190,7 +221,10 @@ public final class LogReplay {
     private MachineSource machines(boolean newRules) throws StorageException {
         GroupDefinition group = definition();
         return new MachineSource(
-                code.machines(group, configuration().settings()), new MachineCalls(group.name()), newRules);
+                code.machines(group, configuration().settings()),
+                new MachineCalls(group.name()),
+                newRules,
+                checkpoints);
     }
 
     private static StorageException failed(String why) {

@@ -1,19 +1,22 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 
 /** A snapshot outside a node's disk, such as in a backup. Its chunks are read when they are needed. Blocks. */
 public final class ForeignSnapshot {
     private final Manifest manifest;
     private final SnapshotStore store;
+    private final Chunks chunks;
 
-    /** The chunks by their numbers. They are verified here. */
+    /** The chunks by their numbers, then the pieces of a durable store. Only that store can verify the pieces. */
     public interface Chunks {
         Bytes read(int number) throws IOException;
     }
@@ -23,6 +26,7 @@ public final class ForeignSnapshot {
         if (!manifest.id().equals(id)) {
             throw new MalformedException("the manifest is not that of the snapshot at " + id.index());
         }
+        this.chunks = chunks;
         this.store = SnapshotStore.open(new ChunkFolder(manifest, chunks));
     }
 
@@ -31,14 +35,19 @@ public final class ForeignSnapshot {
         LoadedSnapshot.verify(store, manifest);
     }
 
-    /** Keyed state is loaded. A structure of the machine's own is copied, without the machine, when it is written. */
+    /** Keyed state is loaded. An own structure or store is copied, without the machine, when it is written. */
     public FrozenGroup load() throws IOException {
         FrozenState keyed = LoadedSnapshot.load(store, manifest).state().freeze();
-        return new FrozenGroup(
-                manifest.index(), manifest.clusterNanos(), keyed, manifest.own() == null ? null : this::copyOwn);
+        boolean onlyKeyed = manifest.own() == null && manifest.store() == null;
+        return new FrozenGroup(manifest.index(), manifest.clusterNanos(), keyed, onlyKeyed ? null : this::copyOwn);
     }
 
     private void copyOwn(OutputStream out) throws IOException {
-        ChunkStream.own(store, manifest).transferTo(out);
+        Summary durable = manifest.store();
+        int first = manifest.chunks().size();
+        InputStream own = durable == null
+                ? store.ownBytes(manifest)
+                : new PieceStream(first, first + StoreStreams.pieces(durable.bytes()), chunks::read);
+        own.transferTo(out);
     }
 }

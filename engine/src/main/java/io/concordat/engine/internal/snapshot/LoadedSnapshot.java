@@ -12,11 +12,13 @@ import io.concordat.config.Settings;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.TreeRecords;
+import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -26,6 +28,7 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +54,8 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         }
         mustBe(manifest, manifest.keyed().root(), state.root());
         mustBe(manifest, manifest.own(), ownDigest(store, manifest));
-        InputStream own = manifest.own() == null ? null : ChunkStream.own(store, manifest);
+        store.requireCheckpoint(manifest);
+        InputStream own = manifest.own() == null ? null : store.ownBytes(manifest);
         return new LoadedSnapshot(manifest, state, own, false);
     }
 
@@ -72,6 +76,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
     public static boolean keepIfIntact(SnapshotStore store, Manifest manifest) throws IOException {
         try {
             verify(store, manifest);
+            store.requireCheckpoint(manifest);
             return true;
         } catch (DamagedSnapshotException e) {
             SnapshotStart.LOG.error("a snapshot is damaged and not used: {}", e.getMessage());
@@ -103,7 +108,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
     }
 
     /**
-     * Checks everything that {@link #load} checks, and what the manifest says beside the state against the state, whose
+     * Checks all files that {@link #load} checks, and what the manifest says beside the state against the state, whose
      * root proves it. Holds little of it at a time: the replica still has the state that this one replaces.
      */
     static void verify(SnapshotStore store, Manifest manifest) throws IOException {
@@ -124,6 +129,9 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         mustBe(manifest, manifest.own(), ownDigest(store, manifest));
         String wrong =
                 GroupMachine.contradiction(facts, manifest.index(), manifest.clusterNanos(), manifest.membership());
+        if (wrong == null && !Objects.equals(manifest.store(), StoreRecord.read(facts))) {
+            wrong = "another durable store than its state names";
+        }
         if (wrong != null) {
             throw DamagedSnapshotException.disproved(manifest.index(), wrong);
         }
@@ -138,7 +146,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                 .mapToLong(Chunk::length)
                 .sum();
         try {
-            return reader.read(ChunkStream.keyed(store, manifest), length);
+            return reader.read(store.keyedBytes(manifest), length);
         } catch (MalformedException e) {
             throw DamagedSnapshotException.disproved(manifest.index(), String.valueOf(e.getMessage()));
         }
@@ -252,7 +260,8 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                     }
                 }
             } catch (IOException e) {
-                throw StorageException.failed("snapshots cannot be read: " + e.getMessage(), e);
+                ErrorCode code = e instanceof StorageException named ? named.code() : ErrorCode.STORAGE_FAILED;
+                throw new StorageException(code, "snapshots cannot be read: " + e.getMessage(), e);
             }
             if (loaded == null && !whole) {
                 throw StorageException.failed(

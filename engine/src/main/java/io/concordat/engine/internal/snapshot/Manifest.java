@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -7,6 +8,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param term of the entry at {@code index}, and {@code hash} that entry's
  * @param clusterNanos the cluster time of the state
  * @param own digest of the state machine's own structure, null when all state is keyed
+ * @param store of the machine's durable store, whose checkpoint belongs to the snapshot; null if it has none
  */
 public record Manifest(
         long index,
@@ -35,15 +38,25 @@ public record Manifest(
         Pace pace,
         Keyed keyed,
         @Nullable Hash own,
-        List<Chunk> chunks) {
+        List<Chunk> chunks,
+        @Nullable Summary store) {
     /** About 24 GiB of keyed state, or 64 GiB of a machine's own; a longer manifest would not fit a frame. */
     static final int MAX_CHUNKS = 1 << 16;
+
+    /** The pieces of a durable store are numbered after the chunks. */
+    static final int MAX_PIECES = MAX_CHUNKS + (int) (Summary.MAX_BYTES / Chunk.MAX);
 
     /** Most bytes of an encoded manifest. */
     public static final int MAX_BYTES = (1 << 18) + BucketDigests.LENGTH + MAX_CHUNKS * Chunk.ENCODED;
 
     private static final Bytes OF_BUCKETS = Bytes.utf8("concordat/snapshot/1\n");
     private static final Bytes OF_TREE = Bytes.utf8("concordat/snapshot/2\n");
+
+    /** What the machine has beside keyed state: nothing, a structure, or a durable store. */
+    private static final int ONLY_KEYED = 0;
+
+    private static final int WITH_OWN = 1;
+    private static final int WITH_STORE = 2;
 
     /** What a manifest says about the keyed state. Its kind is the version of the format. */
     public sealed interface Keyed {
@@ -103,7 +116,7 @@ public record Manifest(
     }
 
     public long bytes() {
-        return chunks.stream().mapToLong(Chunk::length).sum();
+        return chunks.stream().mapToLong(Chunk::length).sum() + (store == null ? 0 : store.bytes());
     }
 
     public SnapshotId id() {
@@ -136,7 +149,11 @@ public record Manifest(
                 .sized(members);
         out.u64(clusterNanos).u64(pace.bytes()).u64(pace.commands());
         out.raw(buckets == null ? keyed.root().bytes() : buckets.digests().all());
-        out.u8(own == null ? 0 : 1).raw(own == null ? Bytes.EMPTY : own.bytes());
+        if (store != null) {
+            out.u8(WITH_STORE).raw(StoreRecord.encode(store));
+        } else {
+            out.u8(own == null ? ONLY_KEYED : WITH_OWN).raw(own == null ? Bytes.EMPTY : own.bytes());
+        }
         if (buckets != null) {
             out.u32(buckets.perSection());
         }
@@ -164,14 +181,19 @@ public record Manifest(
         long clusterNanos = in.u64();
         Pace pace = new Pace(in.u64(), in.u64());
         Bytes digests = in.raw(tree ? Hash.LENGTH : BucketDigests.LENGTH);
-        Hash own = flag(in.u8()) ? new Hash(in.raw(Hash.LENGTH)) : null;
+        int beside = in.u8();
+        if (beside > WITH_STORE) {
+            throw new MalformedException("not a kind of state: " + beside);
+        }
+        Hash own = beside == WITH_OWN ? new Hash(in.raw(Hash.LENGTH)) : null;
+        Summary store = beside == WITH_STORE ? StoreRecord.decode(in) : null;
         Keyed keyed = tree ? new Tree(new Hash(digests)) : new Buckets(new BucketDigests(digests), perSection(in));
         List<Chunk> chunks = chunks(in, keyed, own != null);
         in.end();
         if (index < 1 || term < 0 || clusterNanos < 0 || pace.bytes() < 0 || pace.commands() < 0) {
             throw new MalformedException("a snapshot at index " + index + " of term " + term);
         }
-        return new Manifest(index, term, hash, membership, clusterNanos, pace, keyed, own, chunks);
+        return new Manifest(index, term, hash, membership, clusterNanos, pace, keyed, own, chunks, store);
     }
 
     private static int perSection(ByteReader in) throws MalformedException {
@@ -180,13 +202,6 @@ public record Manifest(
             throw new MalformedException("sections of " + buckets + " buckets");
         }
         return buckets;
-    }
-
-    private static boolean flag(int value) throws MalformedException {
-        if (value > 1) {
-            throw new MalformedException("not a flag: " + value);
-        }
-        return value == 1;
     }
 
     private static List<Chunk> chunks(ByteReader in, Keyed keyed, boolean own) throws MalformedException {

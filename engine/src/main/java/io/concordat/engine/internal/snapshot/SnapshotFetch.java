@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Fetches one snapshot from several members at once. The manifest is verified against the signed announcement, each
  * chunk against the manifest, and the whole against the state hash. A member that sends wrong content is not asked
- * again. Chunks are written when they arrive, so that a transfer continues after a restart. Confined to the replica's
+ * again. Chunks are written when they arrive, so that a transfer continues after a restart. A durable store
+ * follows last, by {@link StoreFetch}. Confined to the replica's
  * loop.
  */
 public final class SnapshotFetch {
@@ -53,6 +55,8 @@ public final class SnapshotFetch {
     private boolean waiting;
     private long progressAt;
     private boolean over;
+    private boolean abandoned;
+    private @Nullable StoreFetch storeFetch;
 
     private record Request(int node, long at) {}
 
@@ -93,6 +97,9 @@ public final class SnapshotFetch {
 
     /** For operators. */
     public String progress() {
+        if (storeFetch != null) {
+            return storeFetch.progress();
+        }
         return (manifest == null ? 0 : id.chunks() - left) + " of " + id.chunks() + " chunks of the snapshot at "
                 + id.index();
     }
@@ -101,8 +108,12 @@ public final class SnapshotFetch {
         LOG.info("fetching the snapshot at {}: {} bytes in {} chunks", id.index(), id.bytes(), id.chunks());
         work(() -> {
             Manifest here = store.manifest(id);
-            if (here != null) {
+            if (here != null && store.hasCheckpoint(here)) {
                 return () -> complete(here);
+            }
+            if (here != null) {
+                draft.expect(here);
+                store.condemn(here);
             }
             for (Manifest begun : store.pending()) {
                 if (begun.id().equals(id)) {
@@ -137,11 +148,17 @@ public final class SnapshotFetch {
 
     public void abandon() {
         over = true;
+        abandoned = true;
+        if (storeFetch != null) {
+            storeFetch.abandon();
+        }
         draft.abandon();
     }
 
     public void received(int from, SnapshotMessage message) {
-        if (message instanceof SnapshotMessage.Piece piece && settles(from, piece)) {
+        if (storeFetch != null) {
+            storeFetch.received(from, message);
+        } else if (message instanceof SnapshotMessage.Piece piece && settles(from, piece)) {
             work(() -> piece.number() == MANIFEST ? checkManifest(from, piece) : checkChunk(from, piece));
         } else if (message instanceof SnapshotMessage.Absent absent && settles(from, absent)) {
             sources.exclude(from);
@@ -160,6 +177,7 @@ public final class SnapshotFetch {
         }
         open.remove(message.number());
         sources.settled(from, false);
+        sources.answered(from);
         return true;
     }
 
@@ -253,10 +271,35 @@ public final class SnapshotFetch {
         if (!over && known != null && atWork == 0) {
             over = true;
             last(() -> {
-                draft.publish(known);
-                return () -> complete(known);
+                Summary durable = known.store();
+                if (durable != null) {
+                    // Only the keyed state proves the summary, and with it how much may be fetched.
+                    LoadedSnapshot.verify(store, known);
+                    draft.hold(known.index(), durable);
+                }
+                return store.hasCheckpoint(known) ? publish(known) : () -> fetchStore(known);
             });
         }
+    }
+
+    private Runnable publish(Manifest known) throws IOException {
+        draft.publish(known);
+        return () -> complete(known);
+    }
+
+    private void fetchStore(Manifest known) {
+        if (abandoned) {
+            return;
+        }
+        storeFetch = new StoreFetch(context, store, known, sources.byLastAnswer(), failure -> {
+            if (failure == null) {
+                last(() -> publish(known));
+            } else {
+                draft.abandon();
+                outcome.accept(new Event.SnapshotFailed(id, false, failure));
+            }
+        });
+        storeFetch.start();
     }
 
     private void complete(Manifest known) {
@@ -264,6 +307,7 @@ public final class SnapshotFetch {
         last(() -> {
             try {
                 LoadedSnapshot.verify(store, known);
+                store.requireCheckpoint(known);
                 return () -> outcome.accept(new Event.SnapshotReady(known.mark()));
             } catch (DamagedSnapshotException e) {
                 store.condemn(known);
@@ -290,6 +334,7 @@ public final class SnapshotFetch {
             try {
                 return work.run();
             } catch (IOException e) {
+                draft.abandon();
                 boolean disproved = e instanceof DamagedSnapshotException damage && damage.disproved();
                 return () -> outcome.accept(new Event.SnapshotFailed(id, disproved, String.valueOf(e.getMessage())));
             }
@@ -354,11 +399,13 @@ public final class SnapshotFetch {
         private static final int PER_SOURCE = 2;
 
         private final TreeMap<Integer, Source> left = new TreeMap<>();
+        private long answers;
 
         private static final class Source {
             private int open;
             private int asked;
             private boolean slow;
+            private long lastAnswer;
         }
 
         Sources(List<Integer> nodes) {
@@ -389,6 +436,21 @@ public final class SnapshotFetch {
                 source.open--;
                 source.slow = late;
             }
+        }
+
+        void answered(int node) {
+            Source source = left.get(node);
+            if (source != null) {
+                source.lastAnswer = ++answers;
+            }
+        }
+
+        /** The member that has answered last comes first, because it runs. */
+        List<Integer> byLastAnswer() {
+            return left.entrySet().stream()
+                    .sorted(Comparator.comparingLong(each -> -each.getValue().lastAnswer))
+                    .map(Map.Entry::getKey)
+                    .toList();
         }
 
         /** The member sent wrong content, or does not have the snapshot. */

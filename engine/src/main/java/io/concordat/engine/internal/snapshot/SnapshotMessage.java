@@ -45,7 +45,7 @@ public sealed interface SnapshotMessage extends Message {
                 .toBytes();
     }
 
-    /** Which chunk, -1 for the manifest. */
+    /** Which chunk, -1 for the manifest. The pieces of a durable store follow the chunks. */
     int number();
 
     /** Asks for the manifest, or for one chunk. */
@@ -154,7 +154,7 @@ public sealed interface SnapshotMessage extends Message {
             in.end();
             long index = input.index();
             Bytes payload = input.payload();
-            if (input.term() != 0 || index < 1 || number < -1 || number >= Manifest.MAX_CHUNKS) {
+            if (input.term() != 0 || index < 1 || number < -1 || number >= Manifest.MAX_PIECES) {
                 throw new MalformedException(
                         "chunk " + number + " of a snapshot at " + index + " in term " + input.term());
             }

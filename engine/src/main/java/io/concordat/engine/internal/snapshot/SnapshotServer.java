@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -101,21 +103,27 @@ public final class SnapshotServer {
     /** A chunk, or with a negative number the manifest; null if it is not here. Pins the snapshot. Blocks. */
     public @Nullable Bytes piece(int by, long index, Hash manifestHash, int number) {
         Manifest manifest = store.manifest(index, manifestHash);
-        if (manifest == null || number >= manifest.chunks().size()) {
+        Summary durable = manifest == null ? null : manifest.store();
+        int pieces = durable == null ? 0 : StoreStreams.pieces(durable.bytes());
+        if (manifest == null || number >= manifest.chunks().size() + pieces) {
             return null;
         }
         synchronized (pins) {
             pins.put(by, new Pin(manifest.id(), clock.monotonicNanos()));
         }
-        return content(manifest, number);
+        return content(by, manifest, number);
     }
 
-    private @Nullable Bytes content(Manifest manifest, int number) {
+    private @Nullable Bytes content(int by, Manifest manifest, int number) {
         if (number < 0) {
             return manifest.encode();
         }
         try {
-            return store.chunk(manifest, number);
+            Summary durable = manifest.store();
+            int piece = number - manifest.chunks().size();
+            return durable == null || piece < 0
+                    ? store.chunk(manifest, number)
+                    : store.checkpoints().piece(by, manifest.index(), durable, piece);
         } catch (IOException e) {
             LOG.error("a piece of a snapshot is damaged and not sent: {}", e.getMessage());
             return null;
@@ -137,6 +145,15 @@ public final class SnapshotServer {
             }
         }
         return null;
+    }
+
+    /** Closes the streams of a durable store whose transfers have ended. Blocks. */
+    public void closeIdleStreams() {
+        Set<Integer> readers;
+        synchronized (pins) {
+            readers = new TreeSet<>(pins.keySet());
+        }
+        store.checkpoints().keepReaders(readers);
     }
 
     /** The snapshots that other members are fetching from here. */

@@ -1,5 +1,7 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.disk.SnapshotFolder;
@@ -8,13 +10,17 @@ import io.concordat.engine.internal.snapshot.Manifest.ManifestFile;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,16 +43,25 @@ public final class SnapshotStore {
     private final TreeMap<String, Manifest> published = new TreeMap<>();
     private final List<DamagedSnapshotException> damaged = new ArrayList<>();
     private final List<Draft> drafts = new ArrayList<>();
+    private final StoreCheckpoints checkpoints;
+    private volatile Executor importer = Runnable::run;
     private int drafted; // under this
+    private final AtomicInteger spooled = new AtomicInteger();
 
-    private SnapshotStore(SnapshotFolder folder) {
+    private SnapshotStore(SnapshotFolder folder, StoreCheckpoints checkpoints) {
+        this.checkpoints = checkpoints;
         this.folder = folder;
         this.files = new ChunkFiles(folder);
     }
 
-    /** Reads the manifests; chunks are verified when they are used. */
+    /** For tools that run without the state machine, and so without its durable store. */
     public static SnapshotStore open(SnapshotFolder folder) throws IOException {
-        SnapshotStore store = new SnapshotStore(folder);
+        return open(folder, new StoreCheckpoints(Bytes.EMPTY, 0, 0));
+    }
+
+    /** Reads the manifests; chunks are verified when they are used. */
+    public static SnapshotStore open(SnapshotFolder folder, StoreCheckpoints checkpoints) throws IOException {
+        SnapshotStore store = new SnapshotStore(folder, checkpoints);
         for (String file : folder.list()) {
             store.files.found(file);
             if (file.startsWith(MANIFEST) && !file.endsWith(PART)) {
@@ -57,7 +72,68 @@ public final class SnapshotStore {
                 }
             }
         }
+        store.published.values().forEach(each -> store.checkpointOf(each).ifPresent(checkpoints::trust));
         return store;
+    }
+
+    public StoreCheckpoints checkpoints() {
+        return checkpoints;
+    }
+
+    /** Where a durable store takes in a transfer. That can take minutes, so it must not be the pool. */
+    public void importOn(Executor thread) {
+        importer = thread;
+    }
+
+    Executor importer() {
+        return importer;
+    }
+
+    /** For one attempt of a transfer. It is swept once no draft is open. */
+    StoreSpool newSpool() {
+        return new StoreSpool(folder, "incoming-" + spooled.incrementAndGet() + "-", PART);
+    }
+
+    private Optional<String> checkpointOf(Manifest manifest) {
+        return Optional.ofNullable(manifest.store()).map(state -> checkpoints.name(manifest.index(), state));
+    }
+
+    /** Whether the durable store has its part of the snapshot, if there is such a part. */
+    boolean hasCheckpoint(Manifest manifest) throws IOException {
+        Optional<String> name = checkpointOf(manifest);
+        return name.isEmpty() || !checkpoints.reachable() || checkpoints.has(name.get());
+    }
+
+    /** Throws unless {@link #hasCheckpoint}. The first start after a restore fills the store here. */
+    void requireCheckpoint(Manifest manifest) throws IOException {
+        Summary state = manifest.store();
+        if (state == null || !checkpoints.reachable()) {
+            return;
+        }
+        String name = checkpoints.name(manifest.index(), state);
+        StoreSpool restored = StoreSpool.restored(folder, manifest.index());
+        if (restored.exists()) {
+            LOG.info("filling the durable store with the {} bytes of the restore", state.bytes());
+            checkpoints.distrust(name);
+            checkpoints.receive(manifest.index(), state, restored.stream(state.bytes(), false, checkpoints::stopped));
+        }
+        restored.delete();
+        if (!checkpoints.has(name)) {
+            throw new DamagedSnapshotException(
+                    manifest.file(),
+                    "snapshot " + manifest.index(),
+                    "the durable store lacks the checkpoint " + name + ", so it was emptied or replaced");
+        }
+    }
+
+    InputStream keyedBytes(Manifest manifest) {
+        return new PieceStream(0, manifest.keyedChunks(), number -> wholeChunk(manifest, number));
+    }
+
+    /** The state machine's own structure. */
+    InputStream ownBytes(Manifest manifest) {
+        return new PieceStream(
+                manifest.keyedChunks(), manifest.chunks().size(), number -> wholeChunk(manifest, number));
     }
 
     private Manifest manifest(String file) throws IOException {
@@ -163,6 +239,17 @@ public final class SnapshotStore {
 
         private final Set<String> chunks = new TreeSet<>();
         private @Nullable String pending;
+        private volatile String checkpoint = "";
+
+        /** Keeps the checkpoint of the durable store that belongs to this snapshot. */
+        void hold(long index, Summary state) {
+            checkpoint = checkpoints.name(index, state);
+        }
+
+        /** Keeps the content of a durable store for the first start; durable when the snapshot is published. */
+        void restore(long index, Summary state, Frozen content) throws IOException {
+            StoreSpool.restored(folder, index).fill(content, state.bytes());
+        }
 
         /**
          * Stores what is going to be fetched, so that the transfer continues after a restart. Durable when it returns.
@@ -312,6 +399,10 @@ public final class SnapshotStore {
                 folder.delete(file);
             }
         }
+        Set<String> named = new TreeSet<>();
+        published.values().forEach(m -> checkpointOf(m).ifPresent(named::add));
+        drafts.forEach(d -> named.add(d.checkpoint));
+        checkpoints.keepOnly(named);
     }
 
     /** A snapshot that is not what was written, or never was what it claims to be. */

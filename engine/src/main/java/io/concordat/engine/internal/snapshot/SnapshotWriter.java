@@ -1,11 +1,13 @@
 package io.concordat.engine.internal.snapshot;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.engine.internal.state.TreeState;
@@ -186,6 +188,7 @@ public final class SnapshotWriter {
         private final SnapshotStore.Draft draft;
         private final FrozenGroup frozen;
         private final Metadata metadata;
+        private final @Nullable Summary store;
         private final List<Chunk> chunks = new ArrayList<>();
         private final ChunkCutter cutter = new ChunkCutter(this::take);
         private @Nullable KeyedChunks keyed;
@@ -201,6 +204,10 @@ public final class SnapshotWriter {
             this.draft = draft;
             this.frozen = frozen;
             this.metadata = metadata;
+            this.store = StoreRecord.read(frozen.view());
+            if (store != null) {
+                draft.hold(frozen.index(), store);
+            }
         }
 
         /** Does the next piece of work; returns the manifest when all is written and durable, null before. */
@@ -242,7 +249,10 @@ public final class SnapshotWriter {
 
         private Manifest finish(Manifest.Keyed summary) throws IOException {
             Frozen own = frozen.own();
-            Hash digest = own == null ? null : own(own, summary.ownSection());
+            if (own != null && store != null) {
+                draft.restore(frozen.index(), store, own);
+            }
+            Hash digest = own == null || store != null ? null : own(own, summary.ownSection());
             if (chunks.size() > Manifest.MAX_CHUNKS) {
                 throw new IOException(
                         "the state has " + chunks.size() + " chunks, a snapshot holds " + Manifest.MAX_CHUNKS);
@@ -256,7 +266,8 @@ public final class SnapshotWriter {
                     metadata.pace(),
                     summary,
                     digest,
-                    chunks);
+                    chunks,
+                    store);
             draft.publish(manifest);
             return manifest;
         }

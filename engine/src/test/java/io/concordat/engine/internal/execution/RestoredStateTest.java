@@ -147,6 +147,11 @@ class RestoredStateTest {
         StoredLog log = Objects.requireNonNull(StoredLog.open(from, 1, origin, new Ed25519Verifier()));
         return LogReplay.run(from, log, new LogReplay.Code() {
             @Override
+            public int self() {
+                return 1;
+            }
+
+            @Override
             public Configuration first() {
                 return first;
             }

@@ -112,7 +112,7 @@ class PatchedSnapshotsTest {
         Manifest.Tree signed = new Manifest.Tree(state.root());
         change(state, 500, 1);
         Manifest m = States.write(store, 2, state);
-        Manifest lie = new Manifest(2, m.term(), m.hash(), m.membership(), 0, m.pace(), signed, null, m.chunks());
+        Manifest lie = new Manifest(2, m.term(), m.hash(), m.membership(), 0, m.pace(), signed, null, m.chunks(), null);
 
         assertThatThrownBy(() -> LoadedSnapshot.verify(store, lie))
                 .isInstanceOfSatisfying(DamagedSnapshotException.class, e -> assertThat(e.disproved())

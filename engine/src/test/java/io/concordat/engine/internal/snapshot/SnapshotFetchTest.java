@@ -1,10 +1,15 @@
 package io.concordat.engine.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.engine.disk.InMemoryFolder;
 import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.snapshot.SnapshotFetch.Context;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.Event;
@@ -18,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +37,7 @@ class SnapshotFetchTest {
     private final InMemoryFolder mine = new InMemoryFolder();
     private final Map<Integer, Source> sources = new TreeMap<>();
     private Manifest wanted = source(2);
+    private final MemoryStore myStore = new MemoryStore();
 
     /** A member with the snapshot, and how it behaves. */
     private static final class Source {
@@ -38,6 +45,8 @@ class SnapshotFetchTest {
         private boolean wrongContent;
         private boolean wrongChunks;
         private boolean silent;
+        private long storeDelay;
+        private boolean forgedStore;
         private int asked;
 
         private Source(SnapshotStore store) {
@@ -78,7 +87,7 @@ class SnapshotFetchTest {
         }
 
         Attempt(SnapshotFolder disk, SnapshotId id, Integer... from) {
-            start = context -> new SnapshotFetch(context, open(disk), id, List.of(from), this::ended);
+            start = context -> new SnapshotFetch(context, withStore(disk, myStore, 1), id, List.of(from), this::ended);
         }
 
         Attempt run() {
@@ -144,7 +153,16 @@ class SnapshotFetchTest {
                 received = new SnapshotMessage.Piece(
                         piece.index(), piece.manifest(), piece.number(), changed(piece.content()));
             }
-            fetch.received(from, received);
+            if (answer instanceof SnapshotMessage.Piece piece
+                    && piece.number() >= wanted.chunks().size()) {
+                Bytes content = source.forgedStore ? changed(piece.content()) : piece.content();
+                SnapshotMessage ofStore =
+                        new SnapshotMessage.Piece(piece.index(), piece.manifest(), piece.number(), content);
+                // In the opposite order of the requests, as far as the window allows.
+                schedule(source.storeDelay + 1_000 - piece.number(), () -> fetch.received(from, ofStore));
+            } else {
+                fetch.received(from, received);
+            }
         }
 
         private void ended(Event event) {
@@ -169,6 +187,109 @@ class SnapshotFetchTest {
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static SnapshotStore withStore(SnapshotFolder folder, MemoryStore store, int node) {
+        StoreCheckpoints checkpoints = new StoreCheckpoints(Bytes.wrap(new byte[16]), 0, node);
+        checkpoints.findWith(() -> store);
+        try {
+            return SnapshotStore.open(folder, checkpoints);
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Replaces the sources by {@code nodes}, whose snapshot has a durable store. Returns its content. */
+    private Bytes durableSources(int bytes, int... nodes) throws IOException {
+        byte[] content = new byte[bytes];
+        new Random(1).nextBytes(content);
+        for (int node : nodes) {
+            MemoryStore durable = new MemoryStore();
+            SnapshotStore store = withStore(new InMemoryFolder(), durable, node);
+            store.checkpoints().open(durable, 0, null);
+            durable.value = Bytes.wrap(content);
+            state.put(Bytes.wrap(new byte[] {0, 'd'}), StoreRecord.encode(durable.summary()));
+            store.checkpoints().save(50, durable.summary());
+            sources.put(node, new Source(store));
+            wanted = States.write(store, 50, state);
+        }
+        return Bytes.wrap(content);
+    }
+
+    private void mustHaveStore(Attempt attempt, Bytes content) {
+        mustHaveIt(attempt);
+        assertThat(myStore.saved).hasSize(2);
+        assertThat(myStore.saved.lastEntry().getValue().equals(content)).isTrue();
+        assertThat(mine.list()).noneMatch(file -> file.startsWith("incoming"));
+    }
+
+    @Test
+    void aDurableStoreFollowsTheChunks() throws IOException {
+        Bytes content = durableSources((9 << 20) + 1, 2);
+        mustHaveStore(new Attempt(wanted.id(), 2).run(), content);
+    }
+
+    @Test
+    void aForgedStoreIsDeletedAndAnotherMemberIsAsked() throws IOException {
+        Bytes content = durableSources(2 << 20, 2, 3);
+        sources.get(2).forgedStore = true;
+        assertThat(new Attempt(wanted.id(), 2).run().failure).contains("from node 2", "members have agreed on");
+        assertThat(myStore.saved).hasSize(1);
+        assertThat(open(mine).manifests()).isEmpty();
+
+        mustHaveStore(new Attempt(wanted.id(), 2, 3).run(), content);
+        assertThat(myStore.received).isEqualTo(3);
+    }
+
+    @Test
+    void aCheckpointThatACrashLeftUncheckedIsFetchedAgain() throws IOException {
+        Bytes content = durableSources(100, 2);
+        String name = withStore(mine, myStore, 1).checkpoints().name(50, wanted.store());
+        myStore.save(name.substring(0, name.indexOf("-00000")) + "-0");
+        myStore.saved.put(name, Bytes.utf8("forged"));
+        mustHaveStore(new Attempt(wanted.id(), 2).run(), content);
+    }
+
+    @Test
+    void aMemberThatSendsItsStoreJustInTimeIsLeftForAnother() throws IOException {
+        Bytes content = durableSources(9 << 20, 2, 3);
+        sources.get(2).storeDelay = 14 * SECOND;
+        sources.get(3).silent = true;
+        Attempt attempt = new Attempt(wanted.id(), 2, 3);
+        attempt.schedule(10 * SECOND, () -> sources.get(3).silent = false);
+        mustHaveStore(attempt.run(), content);
+        assertThat(attempt.now).isLessThan(20 * SECOND);
+    }
+
+    @Test
+    void aManifestThatNamesAnotherStoreThanItsStateIsDisproved() throws IOException {
+        durableSources(100, 2);
+        Manifest m = wanted;
+        Summary other = new Summary(Hash.ZERO, 100);
+        wanted = new Manifest(50, m.term(), m.hash(), m.membership(), 0, m.pace(), m.keyed(), null, m.chunks(), other);
+        sources.get(2).store.draft().publish(wanted);
+
+        assertThat(new Attempt(wanted.id(), 2).run().disproved).isTrue();
+        assertThat(myStore.received).isZero();
+    }
+
+    @Test
+    void aRestoreLeavesTheStoreForTheFirstStart() throws IOException {
+        Bytes content = durableSources((2 << 20) + 1, 2);
+        SnapshotServer server = new SnapshotServer(
+                sources.get(2).store, Runnable::run, new Attempt(wanted.id()), (to, message) -> {}, 1);
+        ForeignSnapshot.Chunks backup =
+                number -> server.piece(-1, 50, wanted.id().manifest(), number);
+        FrozenGroup saved = assertDoesNotThrow(() -> new ForeignSnapshot(wanted.id(), wanted.encode(), backup).load());
+        assertThat(States.write(open(mine), 50, state, saved.own())).isEqualTo(wanted);
+
+        for (int start = 0; start < 2; start++) {
+            LoadedSnapshot.load(withStore(mine, myStore, 1), wanted);
+        }
+
+        assertThat(myStore.received).isEqualTo(1);
+        assertThat(myStore.saved.lastEntry().getValue().equals(content)).isTrue();
+        assertThat(mine.list()).noneMatch(file -> file.startsWith("restored"));
     }
 
     private void mustHaveIt(Attempt attempt) {

@@ -4,30 +4,22 @@ import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Neighbouring chunks of a snapshot, read one by one: all of them need not fit the heap beside what is built. */
-final class ChunkStream extends InputStream {
-    private final SnapshotStore store;
-    private final Manifest manifest;
+/** Neighbouring pieces of a snapshot, read one by one: all of them need not fit the heap beside what is built. */
+final class PieceStream extends InputStream {
+    private final Pieces pieces;
     private final int end;
     private int next;
     private Bytes chunk = Bytes.EMPTY;
     private int at;
 
-    private ChunkStream(SnapshotStore store, Manifest manifest, int first, int end) {
-        this.store = store;
-        this.manifest = manifest;
+    interface Pieces {
+        Bytes read(int number) throws IOException;
+    }
+
+    PieceStream(int first, int end, Pieces pieces) {
+        this.pieces = pieces;
         this.next = first;
         this.end = end;
-    }
-
-    static ChunkStream keyed(SnapshotStore store, Manifest manifest) {
-        return new ChunkStream(store, manifest, 0, manifest.keyedChunks());
-    }
-
-    /** The state machine's own structure. */
-    static ChunkStream own(SnapshotStore store, Manifest manifest) {
-        return new ChunkStream(
-                store, manifest, manifest.keyedChunks(), manifest.chunks().size());
     }
 
     @Override
@@ -45,7 +37,7 @@ final class ChunkStream extends InputStream {
             if (next == end) {
                 return -1;
             }
-            chunk = store.wholeChunk(manifest, next++);
+            chunk = pieces.read(next++);
             at = 0;
         }
         int count = Math.min(length, chunk.length() - at);

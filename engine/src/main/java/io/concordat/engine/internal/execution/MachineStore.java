@@ -1,0 +1,77 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.DurableStore;
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.KeyedState;
+import io.concordat.api.StateMachine;
+import io.concordat.api.View;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The durable store of an open machine. Every method throws {@link MachineFailure}. */
+final class MachineStore {
+    private final DurableStore store;
+    private final MachineCalls calls;
+    private final StoreKeeper keeper;
+    private Summary last;
+
+    private MachineStore(DurableStore store, MachineSource source) {
+        this.store = store;
+        this.calls = source.calls();
+        this.keeper = source.keeper();
+        this.last = summary();
+    }
+
+    /** Brings the store of a machine that is not open yet to {@code state}. Null if it has none. */
+    static @Nullable MachineStore open(MachineSource source, StateMachine machine, long index, View state) {
+        Summary recorded = StoreRecord.read(state);
+        DurableStore store = source.storeOf(machine);
+        source.calls().reading("durableStore", () -> {
+            if (store != null) {
+                source.keeper().open(store, index, recorded);
+            } else if (recorded != null) {
+                throw new IllegalArgumentException(
+                        "the group keeps data in a durable store, and this machine has none");
+            }
+            return true;
+        });
+        return store == null ? null : new MachineStore(store, source);
+    }
+
+    /** Members open a machine at different indexes, so a write there would make them differ. */
+    void opened(StateMachine machine) {
+        calls.reading("open", () -> {
+            if (machine.freeze() != null) {
+                throw new IllegalArgumentException("a machine has either durableStore() or freeze(), not both");
+            }
+            requireUnchanged();
+            return true;
+        });
+    }
+
+    /** A batch was executed. */
+    void record(KeyedState state) {
+        last = summary();
+        StoreRecord.write(state, last);
+    }
+
+    void save(long index) {
+        calls.reading("DurableStore.save", () -> {
+            requireUnchanged();
+            keeper.save(index, last);
+            return true;
+        });
+    }
+
+    private Summary summary() {
+        return calls.reading("DurableStore.summary", store::summary);
+    }
+
+    private void requireUnchanged() throws IOException {
+        if (!Objects.equals(store.summary(), last)) {
+            throw new IllegalArgumentException("the durable store was written outside a command."
+                    + " Only apply, expire, sessionEnded and restored may do that");
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.concordat.engine.internal.execution;
+
+import io.concordat.api.DurableStore;
+import io.concordat.api.DurableStore.Summary;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the checkpoints of a machine's durable store in step with the snapshots of its group. Blocks. */
+public interface StoreKeeper {
+    /** For a state that belongs to no member. */
+    StoreKeeper NONE = new StoreKeeper() {
+        @Override
+        public void open(DurableStore store, long index, @Nullable Summary state) throws IOException {
+            throw new IOException("a machine with a durable store runs only at a member");
+        }
+
+        @Override
+        public void save(long index, Summary state) {
+            throw new IllegalStateException("no store is open");
+        }
+    };
+
+    /** Brings {@code store} to the state at {@code index}. Null: no batch was executed on a store, so it is empty. */
+    void open(DurableStore store, long index, @Nullable Summary state) throws IOException;
+
+    /** Saves the working state, for the snapshot at {@code index}. Durable when it returns. */
+    void save(long index, Summary state) throws IOException;
+}

@@ -1,0 +1,321 @@
+package io.concordat.engine.internal.snapshot;
+
+import io.concordat.api.DurableStore;
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.StoreKeeper;
+import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.error.ErrorCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checkpoints of one group's {@link DurableStore} at one member. A checkpoint is durable before the manifest that
+ * names it, and is deleted after it. Thread-safe; blocks on the store.
+ *
+ * <p>A name is cluster, group, node, index and the beginning of the digest. The checkpoint at index 0 is the empty
+ * store. It stays for ever, so a store that was ever used shows its owner.
+ */
+@SuppressWarnings("ReferenceEquality") // a store is a resource
+public final class StoreCheckpoints implements StoreKeeper {
+    private final String owner;
+    private final String origin;
+    private final StoreStreams streams = new StoreStreams();
+
+    /** Others may be left from a crash between a transfer and the check of its summary. */
+    private final Set<String> trusted = new ConcurrentSkipListSet<>();
+
+    /** Being written or deleted. */
+    private final Set<String> busy = new TreeSet<>(); // under this
+
+    private volatile @Nullable Callable<@Nullable DurableStore> finder;
+    private volatile @Nullable DurableStore store;
+
+    /** The store whose working state this process has set. */
+    private volatile @Nullable DurableStore working;
+
+    /** Kept, because its snapshot may not have begun yet. */
+    private volatile String lastSaved = "";
+
+    private volatile boolean stopped;
+
+    public StoreCheckpoints(Bytes cluster, int group, int node) {
+        this.owner =
+                cluster.toHex() + "-" + Integer.toUnsignedString(group) + "-" + Integer.toUnsignedString(node) + "-";
+        this.origin = owner + "0";
+    }
+
+    /** Where the store is before a machine is open. Asked only for a snapshot that has a store. */
+    public void findWith(Callable<@Nullable DurableStore> machines) {
+        finder = machines;
+    }
+
+    /** False for tools that run without the state machine. */
+    boolean reachable() {
+        return store != null || finder != null;
+    }
+
+    String name(long index, Summary state) {
+        return String.format(
+                Locale.ROOT, "%s%020d-%s", owner, index, state.digest().toHex().substring(0, 16));
+    }
+
+    private DurableStore store() throws IOException {
+        if (stopped) {
+            throw new IOException("the node is stopping");
+        }
+        DurableStore known = store;
+        if (known == null) {
+            Callable<@Nullable DurableStore> machines = finder;
+            known = machines == null ? null : call("durableStore", machines);
+            if (known == null) {
+                throw new StorageException(
+                        ErrorCode.USAGE, "the group keeps data in a durable store, and this machine has none");
+            }
+            adopt(known);
+        }
+        return known;
+    }
+
+    private synchronized void adopt(DurableStore found) throws IOException {
+        if (store != found) {
+            if (requireOwn(found).isEmpty()) {
+                run("save", () -> found.save(origin));
+            }
+            store = found;
+        }
+    }
+
+    /** Returns its checkpoints. Reverting would destroy data that is not this member's. */
+    private List<String> requireOwn(DurableStore found) throws IOException {
+        List<String> names = list(found);
+        for (String name : names) {
+            if (!name.startsWith(owner)) {
+                throw new StorageException(
+                        ErrorCode.WRONG_IDENTITY,
+                        "the durable store belongs to " + describe(name) + ", not to " + describe(origin)
+                                + ". Each group of each member needs a store of its own; a restored or recovered"
+                                + " cluster needs empty ones. The store was not changed");
+            }
+        }
+        if (names.isEmpty() && summary(found).bytes() > 0) {
+            throw new StorageException(
+                    ErrorCode.USAGE,
+                    "the durable store holds data but no checkpoint. Begin with an empty one, and fill it by commands."
+                            + " The store was not changed");
+        }
+        return names;
+    }
+
+    private static String describe(String name) {
+        String[] parts = name.split("-", -1);
+        return parts.length < 4
+                ? "the owner of its checkpoint '" + name + "'"
+                : "node " + parts[2] + " in group " + parts[1] + " of cluster " + parts[0];
+    }
+
+    /** Throws unless the machine of the next epoch can continue with {@code next}. Changes nothing. */
+    public void requireContinuation(@Nullable DurableStore next) throws IOException {
+        DurableStore present = working;
+        if (present != null && next != present) {
+            throw new IOException("all machines of a group must return the same object from durableStore()");
+        }
+        if (present == null && next != null) {
+            requireOwn(next);
+        }
+    }
+
+    /** Whether a machine was opened on a store. */
+    public boolean inUse() {
+        return working != null;
+    }
+
+    @Override
+    public void open(DurableStore opened, long index, @Nullable Summary state) throws IOException {
+        adopt(opened);
+        // After a handover the store has the state already. After a crash its summary proves nothing.
+        if (working == opened && holds(opened, state)) {
+            return;
+        }
+        String name = state == null ? origin : name(index, state);
+        run("revert", () -> opened.revert(name));
+        if (!holds(opened, state)) {
+            throw StorageException.failed(
+                    "the checkpoint " + name + " of the durable store has " + summary(opened) + ", not "
+                            + (state == null ? "0 bytes" : state)
+                            + ". Empty the store and the data directory of this node, so that its peers fill them",
+                    null);
+        }
+        working = opened;
+    }
+
+    private static boolean holds(DurableStore opened, @Nullable Summary state) throws IOException {
+        Summary found = summary(opened);
+        return state == null ? found.bytes() == 0 : found.equals(state);
+    }
+
+    @Override
+    public void save(long index, Summary state) throws IOException {
+        String name = name(index, state);
+        lastSaved = name;
+        create(name, () -> run("save", () -> store().save(name)));
+    }
+
+    /** Returns when the checkpoint is durable and has the summary {@code agreed}; otherwise it does not exist. */
+    void receive(long index, Summary agreed, InputStream content) throws IOException {
+        String name = name(index, agreed);
+        create(name, () -> {
+            Summary found = call("receive", () -> store().receive(name, content));
+            if (!agreed.equals(found)) {
+                throw new IOException("its content gives " + found + ", and the members have agreed on " + agreed);
+            }
+        });
+    }
+
+    private void create(String name, Action write) throws IOException {
+        acquire(name);
+        try {
+            if (!has(name)) {
+                remove(name);
+                try {
+                    write.run();
+                } catch (IOException e) {
+                    remove(name);
+                    throw e;
+                }
+                trusted.add(name);
+            }
+        } finally {
+            release(name);
+        }
+    }
+
+    /** A replica may reach an index by its log while the checkpoint of that index arrives. */
+    private synchronized void acquire(String name) throws InterruptedIOException {
+        try {
+            while (!busy.add(name)) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node is stopping");
+        }
+    }
+
+    private synchronized boolean tryAcquire(String name) {
+        return busy.add(name);
+    }
+
+    private synchronized void release(String name) {
+        busy.remove(name);
+        notifyAll();
+    }
+
+    /** A manifest on the disk names this checkpoint, so it was checked. */
+    void trust(String name) {
+        trusted.add(name);
+    }
+
+    void distrust(String name) {
+        trusted.remove(name);
+    }
+
+    boolean has(String name) throws IOException {
+        return list(store()).contains(name) && trusted.contains(name);
+    }
+
+    private void remove(String name) throws IOException {
+        trusted.remove(name);
+        streams.close(name);
+        if (list(store()).contains(name)) {
+            run("delete", () -> store().delete(name));
+        }
+    }
+
+    /** Deletes the checkpoints that no snapshot needs. */
+    void keepOnly(Set<String> needed) throws IOException {
+        DurableStore known = store;
+        if (known == null || stopped) {
+            return;
+        }
+        for (String name : list(known)) {
+            if (name.startsWith(owner) && !name.equals(origin) && !needed.contains(name) && tryAcquire(name)) {
+                try {
+                    if (!name.equals(lastSaved)) {
+                        remove(name);
+                    }
+                } finally {
+                    release(name);
+                }
+            }
+        }
+    }
+
+    /** All content of a checkpoint. */
+    public InputStream read(long index, Summary state) throws IOException {
+        return call("read", () -> store().read(name(index, state)));
+    }
+
+    /** See {@link StoreStreams#piece}. */
+    @Nullable
+    Bytes piece(int reader, long index, Summary state, int number) throws IOException {
+        StoreStreams.Content content = new StoreStreams.Content(name(index, state), state.bytes());
+        return call("read", () -> streams.piece(reader, content, number, () -> read(index, state)));
+    }
+
+    /** Closes the streams of all others. */
+    void keepReaders(Set<Integer> readers) {
+        streams.keepOnly(readers);
+    }
+
+    boolean stopped() {
+        return stopped;
+    }
+
+    /** The program may close the store after the node. */
+    public void stop() {
+        stopped = true;
+        streams.keepOnly(Set.of());
+    }
+
+    private static List<String> list(DurableStore of) throws IOException {
+        return call("checkpoints", () -> List.copyOf(of.checkpoints()));
+    }
+
+    private static Summary summary(DurableStore of) throws IOException {
+        return call("summary", () -> Objects.requireNonNull(of.summary(), "it returned null"));
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    private static void run(String method, Action code) throws IOException {
+        call(method, () -> {
+            code.run();
+            return true;
+        });
+    }
+
+    /** Users' code runs on the engine's threads here, which must survive whatever it throws. */
+    private static <T extends @Nullable Object> T call(String method, Callable<T> code) throws IOException {
+        try {
+            return code.call();
+        } catch (StorageException e) {
+            throw e;
+        } catch (Throwable e) {
+            throw StorageException.failed(
+                    "the durable store failed in " + method + ": " + Thrown.describe(e), Thrown.printable(e));
+        }
+    }
+}

@@ -1,0 +1,264 @@
+package io.concordat.engine.internal.snapshot;
+
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.bytes.Bytes;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the checkpoint of a durable store, after the rest of its snapshot has proved the summary. No hash names a
+ * single piece, so all pieces come from one member: if the whole has another summary, that member is to blame, and the
+ * next one is asked from the beginning. Confined to the replica's loop.
+ */
+final class StoreFetch {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreFetch.class);
+    private static final long TIMEOUT_NANOS = 3_000_000_000L;
+    private static final long CHECK_NANOS = 250_000_000;
+    private static final long STALLED_NANOS = 15_000_000_000L;
+
+    /** A member may be so many times slower than the transfer rate. It doubles whenever one was too slow. */
+    private static final double FIRST_PATIENCE = 16;
+
+    private final SnapshotFetch.Context context;
+    private final SnapshotStore store;
+    private final SnapshotId id;
+    private final Summary agreed;
+    private final int pieces;
+    private final long pieceNanos;
+    private final Deque<Integer> sources;
+    private final Consumer<@Nullable String> ended;
+    private double patience = FIRST_PATIENCE;
+    private volatile @Nullable Attempt attempt;
+
+    private final class Attempt {
+        final int node;
+        final StoreSpool spool = store.newSpool();
+        final long began = now();
+        /** When each unanswered request was sent. */
+        final TreeMap<Integer, Long> asked = new TreeMap<>();
+        /** Requested and not written yet. */
+        final TreeSet<Integer> open = new TreeSet<>();
+
+        int next;
+        long progressAt = began;
+        long mayAskAt = began;
+        boolean waiting;
+        boolean complete;
+
+        Attempt(int node) {
+            this.node = node;
+        }
+
+        int written() {
+            return next - open.size();
+        }
+
+        @SuppressWarnings("ReferenceEquality")
+        boolean over() {
+            return attempt != this;
+        }
+    }
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    /** @param ended gets null when the checkpoint is verified and durable, else the reason; nothing once abandoned */
+    StoreFetch(
+            SnapshotFetch.Context context,
+            SnapshotStore store,
+            Manifest manifest,
+            List<Integer> nodes,
+            Consumer<@Nullable String> ended) {
+        this.context = context;
+        this.store = store;
+        this.id = manifest.id();
+        this.agreed = Objects.requireNonNull(manifest.store());
+        this.pieces = StoreStreams.pieces(agreed.bytes());
+        this.pieceNanos = SnapshotId.CHUNK_BYTES * 1_000_000_000L / context.bytesPerSecond();
+        this.sources = new ArrayDeque<>(nodes);
+        this.ended = ended;
+    }
+
+    void start() {
+        askNext("no member has its durable store");
+    }
+
+    String progress() {
+        Attempt present = attempt;
+        return (present == null ? 0 : present.written()) + " of " + pieces + " MiB of the durable store at "
+                + id.index();
+    }
+
+    void abandon() {
+        Attempt last = attempt;
+        attempt = null;
+        if (last != null) {
+            // What a failure or a late write leaves is swept later.
+            work(last, store.importer(), last.spool::delete, failure -> {});
+        }
+    }
+
+    private void askNext(String otherwise) {
+        abandon();
+        Integer node = sources.poll();
+        if (node == null) {
+            ended.accept(otherwise);
+            return;
+        }
+        LOG.info("fetching the durable store at {} from node {}: {} bytes", id.index(), node, agreed.bytes());
+        Attempt next = new Attempt(node);
+        attempt = next;
+        look(next);
+    }
+
+    private void giveUp(Attempt failed, String why) {
+        String reason = "the durable store at " + id.index() + " was not taken from node " + failed.node + ": " + why;
+        LOG.warn(reason);
+        askNext(reason);
+    }
+
+    void received(int from, SnapshotMessage message) {
+        Attempt present = attempt;
+        int number = message.number() - id.chunks();
+        if (present == null
+                || from != present.node
+                || !message.manifest().equals(id.manifest())
+                || present.asked.remove(number) == null) {
+            return;
+        }
+        if (!(message instanceof SnapshotMessage.Piece piece)) {
+            giveUp(present, "it does not have it, or cannot read it");
+        } else if (piece.content().length() != StoreStreams.length(agreed.bytes(), number)) {
+            giveUp(present, "piece " + number + " has another length");
+        } else {
+            write(present, number, piece.content());
+        }
+    }
+
+    private void write(Attempt present, int number, Bytes content) {
+        work(present, context.pool(), () -> present.spool.put(number, content), failure -> {
+            if (failure != null) {
+                abandon();
+                ended.accept("the disk failed: " + failure);
+            } else {
+                present.open.remove(number);
+                present.progressAt = now();
+                pump(present);
+            }
+        });
+    }
+
+    /** Sends as many requests as window and rate allow. */
+    private void pump(Attempt present) {
+        long now = now();
+        while (present.next < pieces
+                && (present.open.isEmpty() || present.next < present.open.first() + StoreStreams.WINDOW)) {
+            if (now - present.mayAskAt < 0) {
+                pumpLater(present, present.mayAskAt - now);
+                return;
+            }
+            present.mayAskAt = now + pieceNanos;
+            present.open.add(present.next);
+            ask(present, present.next++);
+        }
+        if (present.written() == pieces && !present.complete) {
+            present.complete = true;
+            hand(present);
+        }
+    }
+
+    private void pumpLater(Attempt present, long nanos) {
+        if (!present.waiting) {
+            present.waiting = true;
+            schedule(present, nanos, () -> {
+                present.waiting = false;
+                pump(present);
+            });
+        }
+    }
+
+    private void ask(Attempt present, int number) {
+        present.asked.put(number, now());
+        context.sender().send(present.node, new SnapshotMessage.Ask(id.index(), id.manifest(), id.chunks() + number));
+    }
+
+    private void hand(Attempt present) {
+        StoreCheckpoints checkpoints = store.checkpoints();
+        Work receive = () -> checkpoints.receive(
+                id.index(),
+                agreed,
+                present.spool.stream(agreed.bytes(), true, () -> present.over() || checkpoints.stopped()));
+        work(present, store.importer(), receive, failure -> {
+            if (failure != null) {
+                giveUp(present, failure);
+            } else {
+                abandon();
+                ended.accept(null);
+            }
+        });
+    }
+
+    /** Runs regularly. A Byzantine member must not hold up the transfer by answering just in time. */
+    private void look(Attempt present) {
+        if (present.complete) {
+            return;
+        }
+        long now = now();
+        double allowed = STALLED_NANOS + patience * pieceNanos * (present.written() + 1);
+        if (!present.asked.isEmpty() && now - present.progressAt > STALLED_NANOS + pieceNanos) {
+            giveUp(present, "it does not answer");
+        } else if (now - present.began > allowed && !sources.isEmpty()) {
+            patience *= 2;
+            sources.add(present.node);
+            giveUp(present, "it is slow, so another member is tried");
+        } else {
+            new TreeMap<>(present.asked).forEach((number, at) -> {
+                if (now - at > TIMEOUT_NANOS) {
+                    ask(present, number);
+                }
+            });
+            pump(present);
+            schedule(present, CHECK_NANOS, () -> look(present));
+        }
+    }
+
+    /** {@code then} gets the failure or null, on the loop, unless the attempt is over. */
+    private void work(Attempt of, Executor where, Work work, Consumer<@Nullable String> then) {
+        where.execute(() -> {
+            try {
+                work.run();
+                post(of, () -> then.accept(null));
+            } catch (IOException e) {
+                post(of, () -> then.accept(String.valueOf(e.getMessage())));
+            }
+        });
+    }
+
+    private void schedule(Attempt of, long nanos, Runnable task) {
+        context.timers().schedule(nanos, () -> post(of, task));
+    }
+
+    private void post(Attempt of, Runnable task) {
+        context.post().accept(() -> {
+            if (!of.over()) {
+                task.run();
+            }
+        });
+    }
+
+    private long now() {
+        return context.clock().monotonicNanos();
+    }
+}

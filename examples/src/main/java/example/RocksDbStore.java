@@ -1,0 +1,284 @@
+package example;
+
+import io.concordat.api.DurableStore;
+import io.concordat.api.StoreDigest;
+import io.concordat.bytes.Bytes;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteOptions;
+
+/**
+ * A map of bytes in RocksDB, as the durable store of a state machine.
+ *
+ * <p>The directory holds {@code working}, {@code checkpoints/NAME} and {@code scratch}. A checkpoint shares its table
+ * files with the working database by hard links. It is built in {@code scratch} and renamed, so it is whole or absent.
+ */
+public final class RocksDbStore implements DurableStore, Closeable {
+    /** Of a key or a value. */
+    public static final int MAX_BYTES = 8 << 20;
+
+    private static final String SUMMARY = "SUMMARY";
+
+    static {
+        RocksDB.loadLibrary();
+    }
+
+    private final Path working;
+    private final Path checkpoints;
+    private final Path scratch;
+    private final FileChannel lock;
+
+    // Commands wait while a checkpoint flushes the write buffer, so it is small.
+    private final Options options = new Options().setCreateIfMissing(true).setWriteBufferSize(16 << 20);
+
+    // The log of the group replaces the write-ahead log.
+    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+
+    private Database database;
+
+    /** Empty until the node reverts it to a checkpoint. */
+    public RocksDbStore(Path directory) throws IOException {
+        this.working = directory.resolve("working");
+        this.checkpoints = Files.createDirectories(directory.resolve("checkpoints"));
+        this.scratch = directory.resolve("scratch");
+        this.lock = FileChannel.open(directory.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            lock.close();
+            throw new IOException("another process uses " + directory);
+        }
+        sync(directory);
+        sync(directory.toAbsolutePath().getParent());
+        deleteTree(scratch);
+        Files.createDirectory(scratch);
+        deleteTree(working);
+        this.database = new Database(working);
+    }
+
+    public Optional<Bytes> get(Bytes key) {
+        try {
+            return Optional.ofNullable(database.rocks.get(key.toArray())).map(Bytes::wrap);
+        } catch (RocksDBException e) {
+            throw new UncheckedIOException(new IOException(e));
+        }
+    }
+
+    /** Key and value have at most {@link #MAX_BYTES} each. */
+    public void put(Bytes key, Bytes value) {
+        if (key.length() > MAX_BYTES || value.length() > MAX_BYTES) {
+            throw new IllegalArgumentException("a key or value has at most " + MAX_BYTES + " bytes");
+        }
+        get(key).ifPresent(old -> database.uncount(key, old));
+        database.add(key, value);
+    }
+
+    public void remove(Bytes key) {
+        get(key).ifPresent(old -> database.remove(key, old));
+    }
+
+    @Override
+    public Summary summary() {
+        return database.summary();
+    }
+
+    @Override
+    public void save(String checkpoint) throws IOException {
+        Path built = scratch.resolve(checkpoint);
+        deleteTree(built);
+        try (Checkpoint links = Checkpoint.create(database.rocks)) {
+            links.createCheckpoint(built.toString());
+        } catch (RocksDBException e) {
+            throw new IOException(e);
+        }
+        publish(built, database);
+    }
+
+    @Override
+    public void revert(String checkpoint) throws IOException {
+        database.close();
+        deleteTree(working);
+        Files.createDirectory(working);
+        for (Path file : list(checkpoints.resolve(checkpoint))) {
+            Path copy = working.resolve(file.getFileName());
+            if (isTable(file)) {
+                Files.createLink(copy, file);
+            } else {
+                Files.copy(file, copy);
+            }
+        }
+        database = new Database(working);
+    }
+
+    @Override
+    public InputStream read(String checkpoint) throws IOException {
+        try {
+            return new EntryStream(RocksDB.openReadOnly(
+                    options, checkpoints.resolve(checkpoint).toString()));
+        } catch (RocksDBException e) {
+            throw new IOException(e);
+        }
+    }
+
+    @Override
+    public Summary receive(String checkpoint, InputStream content) throws IOException {
+        Path built = scratch.resolve(checkpoint);
+        deleteTree(built);
+        try {
+            Database received = new Database(built);
+            try (received;
+                    FlushOptions untilDone = new FlushOptions().setWaitForFlush(true)) {
+                EntryStream.forEach(new DataInputStream(content), received::add);
+                received.rocks.flush(untilDone);
+            }
+            publish(built, received);
+            return received.summary();
+        } catch (RocksDBException e) {
+            throw new IOException(e);
+        } finally {
+            deleteTree(built);
+        }
+    }
+
+    private void publish(Path built, Database content) throws IOException {
+        Files.write(built.resolve(SUMMARY), content.encodeSummary());
+        for (Path file : list(built)) {
+            // RocksDB has synced its tables.
+            if (!isTable(file)) {
+                sync(file);
+            }
+        }
+        sync(built);
+        Files.move(built, checkpoints.resolve(built.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        sync(checkpoints);
+    }
+
+    @Override
+    public List<String> checkpoints() throws IOException {
+        return list(checkpoints).stream()
+                .map(each -> each.getFileName().toString())
+                .toList();
+    }
+
+    @Override
+    public void delete(String checkpoint) throws IOException {
+        Path gone = scratch.resolve(checkpoint);
+        deleteTree(gone);
+        Files.move(checkpoints.resolve(checkpoint), gone, StandardCopyOption.ATOMIC_MOVE);
+        sync(checkpoints);
+        deleteTree(gone);
+    }
+
+    /** After the node. */
+    @Override
+    public void close() throws IOException {
+        database.close();
+        unlogged.close();
+        options.close();
+        lock.close();
+    }
+
+    /** Table files never change. */
+    private static boolean isTable(Path file) {
+        return file.toString().endsWith(".sst");
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    private static void sync(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            channel.force(true);
+        }
+    }
+
+    private static void deleteTree(Path top) throws IOException {
+        if (Files.exists(top)) {
+            try (Stream<Path> files = Files.walk(top)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    /** An open database, and its summary, which each write keeps up to date. */
+    private final class Database implements AutoCloseable {
+        private final RocksDB rocks;
+        private StoreDigest digest = new StoreDigest();
+        private long bytes;
+
+        Database(Path directory) throws IOException {
+            if (Files.exists(directory)) {
+                Bytes saved = Bytes.wrap(Files.readAllBytes(directory.resolve(SUMMARY)));
+                bytes = saved.u64(0);
+                digest = StoreDigest.decode(saved.slice(Long.BYTES, StoreDigest.BYTES));
+            }
+            // A checkpoint that has lost its files must not open as an empty database.
+            try (Options opening = new Options(options).setCreateIfMissing(!Files.exists(directory))) {
+                rocks = RocksDB.open(opening, directory.toString());
+            } catch (RocksDBException e) {
+                throw new IOException(e);
+            }
+        }
+
+        void add(Bytes key, Bytes value) {
+            try {
+                rocks.put(unlogged, key.toArray(), value.toArray());
+            } catch (RocksDBException e) {
+                throw new UncheckedIOException(new IOException(e));
+            }
+            digest.add(key, value);
+            bytes += EntryStream.length(key, value);
+        }
+
+        void remove(Bytes key, Bytes value) {
+            try {
+                rocks.delete(unlogged, key.toArray());
+            } catch (RocksDBException e) {
+                throw new UncheckedIOException(new IOException(e));
+            }
+            uncount(key, value);
+        }
+
+        void uncount(Bytes key, Bytes value) {
+            digest.remove(key, value);
+            bytes -= EntryStream.length(key, value);
+        }
+
+        Summary summary() {
+            return new Summary(digest.hash(), bytes);
+        }
+
+        byte[] encodeSummary() {
+            return ByteBuffer.allocate(Long.BYTES + StoreDigest.BYTES)
+                    .putLong(bytes)
+                    .put(digest.encode().toArray())
+                    .array();
+        }
+
+        @Override
+        public void close() {
+            rocks.close();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import example.WordCounts.Word;
+import io.concordat.Concordat;
+import io.concordat.api.DurableStore.Summary;
+import io.concordat.api.Node;
+import io.concordat.api.TypedGroup;
+import io.concordat.bytes.Bytes;
+import io.concordat.error.StartRefused;
+import io.concordat.node.TestCluster;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RocksDbStoreTest {
+    private static final Bytes A = Bytes.utf8("a");
+    private static final Bytes HIGH = Bytes.fromHex("ff");
+    private static final Word WORD = new Word("hello");
+
+    private final List<RocksDbStore> stores = new ArrayList<>();
+
+    @TempDir
+    Path home;
+
+    private RocksDbStore open(String name) {
+        try {
+            stores.add(new RocksDbStore(home.resolve(name)));
+            return stores.get(stores.size() - 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @AfterEach
+    void closeStores() throws IOException {
+        for (RocksDbStore store : stores) {
+            store.close();
+        }
+    }
+
+    private static byte[] content(RocksDbStore store, String checkpoint) throws IOException {
+        try (InputStream in = store.read(checkpoint)) {
+            return in.readAllBytes();
+        }
+    }
+
+    @Test
+    void aCheckpointKeepsItsStateAndGivesItToAnotherStore() throws IOException {
+        RocksDbStore store = open("one");
+        store.put(A, Bytes.utf8("old"));
+        store.put(A, Bytes.utf8("kept"));
+        store.put(HIGH, Bytes.EMPTY);
+        store.put(Bytes.EMPTY, A);
+        store.remove(Bytes.EMPTY);
+        Summary saved = store.summary();
+        store.save("1");
+        store.put(A, Bytes.utf8("later"));
+
+        byte[] content = content(store, "1");
+        RocksDbStore other = open("other");
+        assertThat(other.receive("2", new ByteArrayInputStream(content))).isEqualTo(saved);
+        assertThat(saved.bytes()).isEqualTo(content.length);
+        other.revert("2");
+        store.revert("1");
+        store.delete("1");
+        for (RocksDbStore each : stores) {
+            assertThat(each.get(A)).contains(Bytes.utf8("kept"));
+            assertThat(each.summary()).isEqualTo(saved);
+        }
+        assertThat(store.checkpoints()).isEmpty();
+    }
+
+    @Test
+    void forgedContentLeavesNoCheckpoint() throws IOException {
+        RocksDbStore store = open("one");
+        store.put(A, A);
+        store.save("1");
+        Bytes entry = Bytes.wrap(content(store, "1"));
+        for (Bytes forged :
+                List.of(Bytes.concat(entry, entry), entry.slice(0, 9), Bytes.fromHex("017fffffff00000000"))) {
+            assertThatThrownBy(() -> store.receive("2", new ByteArrayInputStream(forged.toArray())))
+                    .isInstanceOf(IOException.class);
+        }
+        assertThat(store.checkpoints()).containsExactly("1");
+    }
+
+    private long countOnce(String member, String storeName) throws Exception {
+        try (RocksDbStore store = new RocksDbStore(home.resolve(storeName));
+                Node node = Concordat.node(home.resolve(member))
+                        .raft("a=127.0.0.1:7400")
+                        .set("client.timeout", "120s")
+                        .host("words", () -> new WordCounts(store))
+                        .start()) {
+            return new TypedGroup<>(node.group("words"), WordCounts.CODEC)
+                    .submit(WORD)
+                    .get();
+        }
+    }
+
+    @Test
+    void restartsRepeatNoCommandAndAnotherClusterCannotTakeTheStore() throws Exception {
+        assertThat(countOnce("node", "store")).isEqualTo(1);
+        assertThatThrownBy(() -> countOnce("stranger", "store"))
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContaining("the durable store belongs to node 1 in group 0 of cluster");
+        assertThat(countOnce("node", "store")).isEqualTo(2);
+        assertThat(countOnce("node", "empty")).as("the log is still whole").isEqualTo(3);
+    }
+
+    @Test
+    void aMemberThatIsAddedToATestClusterGetsTheStore() throws Exception {
+        TestCluster.Builder builder = TestCluster.raft(1)
+                .set("client.timeout", "120s")
+                .hostPerMember("words", member -> {
+                    RocksDbStore store = open("member-" + member);
+                    return () -> new WordCounts(store);
+                });
+        try (TestCluster cluster = builder.start()) {
+            assertThat(cluster.group("words", WordCounts.CODEC).submit(WORD).get())
+                    .isEqualTo(1);
+            cluster.addMember();
+        }
+        assertThat(stores.get(1).get(Bytes.utf8(WORD.text()))).contains(Bytes.utf8("1"));
+    }
+
+    @Test
+    void membersCannotShareAStore() {
+        RocksDbStore shared = open("shared");
+        assertThatThrownBy(() -> TestCluster.raft(2)
+                        .host("words", () -> new WordCounts(shared))
+                        .start())
+                .hasMessageContaining("needs a store of its own");
+    }
+}
