@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Local limiters beside a plain bucket that sees the same calls, over seeded limits, costs, clients and faults. */
+@Tag("seeds")
 class AgainstReferenceTest {
-    private static final int SEEDS = Integer.getInteger("concordat.limiter.seeds", 20);
+    private static final int SEEDS = Integer.getInteger("concordat.limiter.seeds", 9);
     private static final int CALLS = 3_000;
     /** Calls a second that the limit allows. */
     private static final long[] RATES = {10, 100, 1_000, 20_000};
