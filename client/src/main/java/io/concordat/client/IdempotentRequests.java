@@ -18,10 +18,20 @@ import org.jspecify.annotations.Nullable;
  * client's loop.
  */
 final class IdempotentRequests {
+    /**
+     * So many reads may be on their way into a PBFT log. Thousands that are all sent again after each timeout would
+     * keep slow members from answering any, until they replace their primary.
+     */
+    static final int ORDERED_AT_ONCE = 128;
+
     private final ClusterClient client;
     private final Backoff backoff;
     private final SortedMap<Long, Call> calls = new TreeMap<>();
     private long lastId;
+    /** May be too high until the next {@link #pump}. */
+    private int orderedInFlight;
+
+    private boolean orderedWait;
     private final WakeUp wakeUp;
 
     private static final class Call {
@@ -128,6 +138,10 @@ final class IdempotentRequests {
     }
 
     void pump() {
+        orderedWait = false;
+        orderedInFlight = (int) calls.values().stream()
+                .filter(call -> call.asked != null && isOrdered(call))
+                .count();
         for (Call call : List.copyOf(calls.values())) {
             if (call.asked == null && call.pausedUntil <= client.now()) {
                 send(call);
@@ -135,13 +149,22 @@ final class IdempotentRequests {
         }
     }
 
+    private static boolean isOrdered(Call call) {
+        return call.frame.kind() == Frame.Kind.BUNDLE && !call.request.own;
+    }
+
     private void send(Call call) {
         if (client.now() < call.pausedUntil) {
             wakeUp.by(call.pausedUntil);
             return;
         }
+        if (isOrdered(call) && orderedInFlight >= ORDERED_AT_ONCE) {
+            orderedWait = true;
+            return;
+        }
         Connection to = call.node == 0 ? client.leader() : client.connection(call.node);
         if (to != null) {
+            orderedInFlight += isOrdered(call) ? 1 : 0;
             call.asked = to;
             call.giveUpAt = client.now() + client.setup.timeouts().attempt();
             to.send(call.frame);
@@ -164,6 +187,10 @@ final class IdempotentRequests {
             client.finder.leads(from.node());
         }
         calls.remove(id);
+        orderedInFlight -= call.asked != null && isOrdered(call) ? 1 : 0;
+        if (orderedWait && orderedInFlight <= ORDERED_AT_ONCE / 2) {
+            client.pumpLater();
+        }
         finish(call, () -> call.future.complete(answer));
     }
 
