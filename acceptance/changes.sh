@@ -3,7 +3,11 @@
 # A script that ends early leaves no bench behind.
 trap 'kill $(jobs -p) 2> /dev/null; tidy_up' EXIT
 
-spare_few_cores && RATE=${RATE:-40}
+if spare_few_cores; then
+  # Six PBFT members, of which one always restarts, need most of the CPU.
+  PBFT_KILLS_RATE=${RATE:-8}
+  RATE=${RATE:-40}
+fi
 
 c() { "$CONCORDAT" "$@" --cluster "$DIR" --timeout 60s -o json; }
 

@@ -28,6 +28,7 @@ kill_members() {
 one_run() {
   local nodes=3 old new leaving killer
   [ "$protocol" = pbft ] && nodes=4
+  [ "$name" = pbft-kills ] && local RATE=${PBFT_KILLS_RATE:-${RATE:-0}}
   DIR="$WORK/$name"
   BASE=$(free_base_port 100)
   "$CONCORDAT" init "$DIR" --protocol "$protocol" --base-port "$BASE" --set jvm.heap=256MiB > /dev/null || exit 1
