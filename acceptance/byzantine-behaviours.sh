@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Every behaviour of the catalogue (B1 to B27) x n=4 and n=7 x 50 seeds, each with
+# Every behaviour of the catalogue but any-field x n=4 and n=7 x 50 seeds, each with
 # f Byzantine replicas and all network, disk and crash faults. No invariant breaks, requests are served again within f+1
 # view changes after the faults, and every request is answered. A cell counts only if the replicas deviated in it and the
 # correct ones reacted as expected. With f+1 Byzantine replicas that cooperate, agreement must break.
@@ -8,9 +8,9 @@ SEEDS=$(scaled 50 2)
 KINDS="equivocating-proposal double-vote equivocating-view-change silent selectively-silent slow-primary
   forged-signature foreign-key replay wrong-digest wrong-checkpoint false-transfer garbage malformed-lengths flood
   far-future censor colluding-client false-replies state-loss mutation
-  false-hello false-clock hidden-certificate old-bundles false-events useless-proofs"
+  false-hello false-clock hidden-certificate old-bundles false-events useless-proofs stale-answers"
 EVIDENCE=" equivocating-proposal double-vote equivocating-view-change wrong-checkpoint "
-OVERCOME=" silent selectively-silent slow-primary censor false-replies state-loss false-hello hidden-certificate old-bundles false-events "
+OVERCOME=" silent selectively-silent slow-primary censor false-replies state-loss false-hello hidden-certificate old-bundles false-events stale-answers "
 
 # cell KIND NODES: half of the seeds under all faults, half without any
 cell() {

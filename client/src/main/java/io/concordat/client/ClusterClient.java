@@ -64,6 +64,7 @@ public final class ClusterClient implements AutoCloseable {
     private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
     private final Map<Bytes, ClientSession> sessions = new LinkedHashMap<>();
     private final IdempotentRequests calls;
+    private final UnorderedReads reads;
     private @Nullable MemberDialer members;
     private final @Nullable KnownEpochs known;
     private final @Nullable EpochFollower follower;
@@ -112,6 +113,7 @@ public final class ClusterClient implements AutoCloseable {
         this.errors = new ConnectionErrors(setup, known != null);
         this.wakeUp = new WakeUp(loop, clock, this::pump);
         this.calls = new IdempotentRequests(this, new Backoff(setup.timeouts().firstBackoff(), random));
+        this.reads = new UnorderedReads(this, calls);
         this.members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
         Backoff pauses = new Backoff(setup.timeouts().firstBackoff(), random);
         this.follower = known == null ? null : new EpochFollower(known, new AskedNodes(), loop, clock, pauses);
@@ -234,7 +236,10 @@ public final class ClusterClient implements AutoCloseable {
         session.useLimits();
     }
 
-    /** Reads linearizably at the leader. The query is repeated until it is answered, because it changes nothing. */
+    /**
+     * Reads linearizably, at the leader or under PBFT at all voters. The query is repeated until it is answered,
+     * because it changes nothing.
+     */
     public CompletableFuture<Outcome> query(Bytes query, Duration timeout) {
         return query(query, 0, timeout);
     }
@@ -259,7 +264,9 @@ public final class ClusterClient implements AutoCloseable {
         IdempotentRequests.FrameFactory question = id -> members == null
                 ? Messages.query(setup.group(), id, query, timeoutMillis(by), node != 0)
                 : Messages.ordered(this, id, query, timeoutMillis(by));
-        return outcome(ask(node, by, question));
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        loop.execute(() -> reads.ask(query, new IdempotentRequests.Request(node, by, question, false), answer));
+        return outcome(answer);
     }
 
     /** A member may be removed at any time, so only a number that never was one is a mistake of the caller. */
@@ -375,6 +382,7 @@ public final class ClusterClient implements AutoCloseable {
 
     private void endAll(ErrorCode code, String why) {
         List.copyOf(sessions.values()).forEach(session -> session.end(new Outcome.Refused(code.name(), why)));
+        reads.orderAll();
         calls.close(code, why);
     }
 
@@ -494,6 +502,15 @@ public final class ClusterClient implements AutoCloseable {
         return null;
     }
 
+    boolean isConnected(int node) {
+        Connection existing = connections.get(node);
+        return existing != null && existing.open();
+    }
+
+    int unorderedReads() {
+        return reads.size();
+    }
+
     void pumpBy(long moment) {
         wakeUp.by(moment);
     }
@@ -562,6 +579,7 @@ public final class ClusterClient implements AutoCloseable {
             members.lost(connection.node(), longestPause);
         }
         calls.lost(connection.node(), connection, error, message);
+        reads.lost(connection.node());
         if (connection.wasOpened()) {
             sessions().forEach(session -> session.connectionLost(connection));
         }
@@ -610,6 +628,7 @@ public final class ClusterClient implements AutoCloseable {
         rejections.clear();
         finder.restart(setup.nodes(), history.into(epoch).handover().ready().keySet(), now());
         calls.epochBegan();
+        reads.orderAll();
         sessions().forEach(ClientSession::epochBegan);
         for (Connection connection : List.copyOf(connections.values())) {
             if (history.roster().member(connection.node()).isEmpty()) {
@@ -628,7 +647,9 @@ public final class ClusterClient implements AutoCloseable {
     /** {@code named}: the epoch in which the node says that it has given the answer. */
     void answered(Connection connection, Answer answer, long named) {
         if (follower == null) {
-            count(connection, answer);
+            // In a later epoch these voters may be no quorum.
+            boolean foreign = named != epoch && isUnordered(answer);
+            count(connection, foreign ? Objects.requireNonNull(answer.outdated()) : answer);
             return;
         }
         if (named > epoch && epoch() > epoch) {
@@ -666,9 +687,18 @@ public final class ClusterClient implements AutoCloseable {
     private void count(Connection connection, Answer answer) {
         if (members == null || answer instanceof Answer.OwnStatement) {
             accepted(connection, answer);
+        } else if (isUnordered(answer)) {
+            if (reads.answered(connection.node(), (Answer.QueryAnswer) answer)) {
+                served();
+            }
         } else if (answer instanceof Answer.Named || isExpected(answer)) {
             members.quorum().received(connection.node(), answer).forEach(a -> accepted(members.quorum(), a));
         }
+    }
+
+    /** Such an answer may be stale at a correct member, so it must never count among f+1. */
+    private boolean isUnordered(Answer answer) {
+        return members != null && answer instanceof Answer.QueryAnswer query && !query.ordered();
     }
 
     /** Only answers that a session waits for are stored, so that a Byzantine node cannot fill the memory. */
@@ -677,13 +707,19 @@ public final class ClusterClient implements AutoCloseable {
         return session != null && session.expects(answer);
     }
 
-    private void accepted(Connection connection, Answer answer) {
-        Answer.Failure refusal = answer.refusal();
-        if (follower != null && !(answer instanceof Answer.OwnStatement) && (refusal == null || refusal.isBusy())) {
+    private void served() {
+        if (follower != null) {
             follower.served();
             if (reachedEpoch != epoch) {
                 reachedEpoch = epoch;
             }
+        }
+    }
+
+    private void accepted(Connection connection, Answer answer) {
+        Answer.Failure refusal = answer.refusal();
+        if (!(answer instanceof Answer.OwnStatement) && (refusal == null || refusal.isBusy())) {
+            served();
         }
         if (answer instanceof Answer.Named named) {
             calls.answered(connection, named.id(), answer);

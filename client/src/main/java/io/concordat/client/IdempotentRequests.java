@@ -78,16 +78,16 @@ final class IdempotentRequests {
 
     /** {@code result} fails only with {@link ClientException}. */
     void ask(Request request, CompletableFuture<Answer> result) {
-        Call call = new Call(request, request.question.frame(++lastId), result);
+        long id = nextId();
+        Call call = new Call(request, request.question.frame(id), result);
         route(call);
         if (client.isClosed()) {
             fail(call, ErrorCode.NO_QUORUM, "the client is closed");
         } else if (isTooLong(call)) {
             failTooLong(call);
-        } else if (!request.own && calls.size() >= client.setup.limits().pendingReads()) {
-            fail(call, ErrorCode.BUSY, calls.size() + " requests are unanswered; see limits.pending-reads");
+        } else if (!request.own && isFull()) {
+            fail(call, ErrorCode.BUSY, unanswered() + " requests are unanswered; see limits.pending-reads");
         } else {
-            long id = lastId;
             calls.put(id, call);
             Futures.whenDone(result, () -> {
                 if (result.isCancelled()) {
@@ -97,6 +97,18 @@ final class IdempotentRequests {
             send(call);
             wakeUp.by(request.deadline);
         }
+    }
+
+    long nextId() {
+        return ++lastId;
+    }
+
+    boolean isFull() {
+        return unanswered() >= client.setup.limits().pendingReads();
+    }
+
+    private int unanswered() {
+        return calls.size() + client.unorderedReads();
     }
 
     /** The node would close the connection, which other calls use too. */

@@ -30,6 +30,13 @@ final class Messages {
                 Frame.Kind.QUERY, group, header.setTimeoutMillis(timeoutMillis).setAnywhere(anywhere), query);
     }
 
+    /** A query that each voter answers from its state (PBFT). */
+    static Frame unordered(int group, long id, Bytes query, int timeoutMillis) {
+        ClientWire.Query.Builder header = ClientWire.Query.newBuilder().setId(id);
+        return frame(
+                Frame.Kind.QUERY, group, header.setTimeoutMillis(timeoutMillis).setQuorum(true), query);
+    }
+
     /** An administrator's request. */
     static Frame admin(int group, long id, int operation, int node) {
         ClientWire.AdminRequest.Builder header =
@@ -151,7 +158,8 @@ final class Messages {
                     ? new QueryAnswer(
                             q.id(),
                             Bytes.EMPTY,
-                            Failure.ofEarlierEpoch(q.failure().leader()))
+                            Failure.ofEarlierEpoch(q.failure().leader()),
+                            q.ordered())
                     : null;
         }
 
@@ -211,7 +219,8 @@ final class Messages {
         /** A statement of a node about itself. It needs no confirmation by other members. */
         interface OwnStatement extends Named {}
 
-        record QueryAnswer(long id, Bytes bytes, Failure failure) implements Answer, Named {}
+        /** {@code ordered}: it answers a bundle, which has its place in the log. */
+        record QueryAnswer(long id, Bytes bytes, Failure failure, boolean ordered) implements Answer, Named {}
 
         /** The result of an administrator's request: leader and term, a snapshot's index, or a payload. */
         record AdminAnswer(long id, int leader, long term, long index, Bytes payload, long epoch, Failure failure)
@@ -271,7 +280,7 @@ final class Messages {
             }
             if (Bundle.Kind.values()[in.getKind()].asks()) {
                 ByteReader id = new ByteReader(session.slice(8, 8));
-                return new QueryAnswer(id.u64(), payload, failure);
+                return new QueryAnswer(id.u64(), payload, failure, true);
             }
             long first = in.getFirstNumber();
             if (in.getKind() != 0) {
@@ -325,7 +334,8 @@ final class Messages {
             return new QueryAnswer(
                     in.getId(),
                     payload,
-                    new Failure(in.getError(), in.getMessage(), in.getLeader(), true, in.getRetryAfterMillis()));
+                    new Failure(in.getError(), in.getMessage(), in.getLeader(), true, in.getRetryAfterMillis()),
+                    false);
         }
 
         private static Answer admin(ClientWire.AdminReply in, Bytes payload) {

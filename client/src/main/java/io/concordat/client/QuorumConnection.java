@@ -183,7 +183,7 @@ final class QuorumConnection extends Connection {
             return new Answer.Control(c.session(), c.kind(), c.number(), plain(c.failure()));
         }
         if (answer instanceof Answer.QueryAnswer q) {
-            return new Answer.QueryAnswer(q.id(), q.bytes(), plain(q.failure()));
+            return new Answer.QueryAnswer(q.id(), q.bytes(), plain(q.failure()), q.ordered());
         }
         return answer;
     }

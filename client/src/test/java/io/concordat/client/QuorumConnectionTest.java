@@ -54,10 +54,10 @@ class QuorumConnectionTest {
         quorum.received(1, result(1, "yes"));
         assertThat(quorum.received(2, result(2, "yes"))).isEmpty();
         Answer.Failure none = new Answer.Failure("", "", 0, false);
-        quorum.received(1, new Answer.QueryAnswer(7, Bytes.utf8("x"), none));
-        assertThat(quorum.received(2, new Answer.QueryAnswer(8, Bytes.utf8("x"), none)))
+        quorum.received(1, new Answer.QueryAnswer(7, Bytes.utf8("x"), none, true));
+        assertThat(quorum.received(2, new Answer.QueryAnswer(8, Bytes.utf8("x"), none, true)))
                 .isEmpty();
-        assertThat(quorum.received(3, new Answer.QueryAnswer(7, Bytes.utf8("x"), none)))
+        assertThat(quorum.received(3, new Answer.QueryAnswer(7, Bytes.utf8("x"), none, true)))
                 .hasSize(1);
     }
 

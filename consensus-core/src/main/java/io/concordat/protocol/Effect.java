@@ -60,7 +60,10 @@ public sealed interface Effect {
         }
     }
 
-    /** The read is linearizable once {@code index} is applied. */
+    /**
+     * The read is linearizable once {@code index} is applied. Where every member replies, that holds only for equal
+     * answers of a quorum.
+     */
     record ServeRead(long readId, long index) implements Effect {
         @Override
         public void accept(Visitor visitor) {

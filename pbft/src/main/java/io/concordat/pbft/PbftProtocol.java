@@ -58,6 +58,7 @@ public final class PbftProtocol implements Protocol {
     private final SnapshotRequests snapshotRequests;
     private final LateVoteFilter lateVotes;
     private final StartGrace grace;
+    private final ReadBarrier reads;
     private final SortedMap<Integer, Long> incarnations = new TreeMap<>();
     private final Event.Visitor writable = new WhileWritable();
     private final PbftMessage.Visitor fromPeers = new FromPeers();
@@ -85,6 +86,7 @@ public final class PbftProtocol implements Protocol {
         new Restoration(core, checkpoints, changer, compaction).restore(start);
         recovery.start(start.recovery(), PbftRecords.explainsView(start));
         this.executed = execution.executed();
+        this.reads = new ReadBarrier(core, execution);
         this.lateVotes = new LateVoteFilter(core, execution);
         this.grace =
                 new StartGrace(core, start.tail().index() > start.boundary().index() + 1 || start.snapshot() != null);
@@ -99,6 +101,7 @@ public final class PbftProtocol implements Protocol {
         } else {
             event.accept(writable);
             finish(low);
+            reads.settle(recovery.lost());
             announceIntake();
         }
         core.out.announce(role(), core.view.number(), leader());
@@ -214,7 +217,7 @@ public final class PbftProtocol implements Protocol {
     @Override
     public long idleNanos() {
         boolean busy = failed || recovery.lost() || snapshotRequests.any() || !catchup.idle(requests.waiting());
-        return busy || catchup.awaited() ? 0 : core.config.beatNanos();
+        return busy || catchup.awaited() || reads.anyWaits() ? 0 : core.config.beatNanos();
     }
 
     @Override
@@ -397,7 +400,7 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.ReadRequested event) {
-            refuse(event);
+            reads.requested(event.readId());
         }
 
         @Override

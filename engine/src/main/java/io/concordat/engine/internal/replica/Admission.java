@@ -223,8 +223,7 @@ public final class Admission {
     private void query(ClientConnection client, Frame frame) throws MalformedException {
         ClientWire.Query header = Protobuf.decode(ClientWire.Query.parser(), frame.header());
         Effect.RoleChanged now = owner.role();
-        boolean follows = now.role() == Role.FOLLOWER && now.leader() != 0;
-        if (!now.role().leads() && !(header.getAnywhere() && follows)) {
+        if (!answers(header, now)) {
             refuse(client, header, new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", now.leader(), true));
             return;
         }
@@ -245,6 +244,19 @@ public final class Admission {
         }
         long deadline = deadline(header.getTimeoutMillis());
         owner.query(new PendingReads.Read(client, header.getId(), query, deadline, connection.share));
+    }
+
+    /**
+     * Where every member replies, one answer may be stale, so the client must compare those of a quorum. A query has no
+     * signature, and only TLS proves who asks and who answers.
+     */
+    private boolean answers(ClientWire.Query query, Effect.RoleChanged now) {
+        if (context.everyMember()) {
+            return query.getQuorum()
+                    && context.votes()
+                    && context.setup().facts().tls();
+        }
+        return now.role().leads() || (query.getAnywhere() && now.role() == Role.FOLLOWER && now.leader() != 0);
     }
 
     private void refuse(ClientConnection client, ClientWire.Query query, ClientFrames.Refusal why) {

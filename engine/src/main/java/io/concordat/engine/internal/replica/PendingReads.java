@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries that wait for a confirmed read index (Raft thesis, section 6.4). All queries that wait when a round begins
- * share it. Confined to the loop.
+ * Queries that wait for the protocol to name the index at which they may be answered (Raft thesis, section 6.4). All
+ * queries that wait when a round begins share it. Confined to the loop.
  */
 final class PendingReads {
     /** Open at a time; more would only make each round smaller. */

@@ -17,6 +17,7 @@ import io.concordat.simulation.internal.byzantine.FalseState.FalseHello;
 import io.concordat.simulation.internal.byzantine.FalseState.FalseReplies;
 import io.concordat.simulation.internal.byzantine.FalseState.FalseTransfer;
 import io.concordat.simulation.internal.byzantine.FalseState.HiddenStateLoss;
+import io.concordat.simulation.internal.byzantine.FalseState.StaleAnswers;
 import io.concordat.simulation.internal.byzantine.InvalidMessages.ForeignKey;
 import io.concordat.simulation.internal.byzantine.InvalidMessages.ForgedSignature;
 import io.concordat.simulation.internal.byzantine.InvalidMessages.Garbage;
@@ -72,7 +73,8 @@ public enum ByzantineKind {
     FALSE_EVENTS("B26", Reaction.OVERCOME, FalseEvents::new),
     USELESS_PROOFS("B27", Reaction.REFUSED, UselessProofs::new),
     /** The general adversary: any field of any message, without a plan. */
-    ANY_FIELD("B28", Reaction.REFUSED, AnyFieldAdversary::new);
+    ANY_FIELD("B28", Reaction.REFUSED, AnyFieldAdversary::new),
+    STALE_ANSWERS("B29", Reaction.OVERCOME, StaleAnswers::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

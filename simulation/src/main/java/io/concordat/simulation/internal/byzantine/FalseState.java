@@ -90,6 +90,38 @@ final class FalseState {
         }
     }
 
+    /**
+     * B29: replies correctly to commands, and answers each query with its previous answer. A correct replica that is
+     * behind gives the same one.
+     */
+    static final class StaleAnswers extends Behaviour {
+        private Bytes newest = Bytes.EMPTY;
+        private Bytes previous = Bytes.EMPTY;
+
+        @Override
+        Changes changes(HostSetup correct, ByzantineContext context, Runnable deviated) {
+            return new Changes() {
+                @Override
+                public List<Frame> toClient(Bytes key, Frame frame) {
+                    if (frame.kind() != Frame.Kind.QUERY_REPLY || frame.payloadLength() == 0) {
+                        return List.of(frame);
+                    }
+                    deviated.run();
+                    return List.of(
+                            Frame.of(frame.kind(), frame.group(), frame.header(), before(frame.joinedPayload())));
+                }
+            };
+        }
+
+        private synchronized Bytes before(Bytes answer) {
+            if (!answer.equals(newest)) {
+                previous = newest;
+                newest = answer;
+            }
+            return previous;
+        }
+    }
+
     /** B26: sends with each message to a client the events of many sessions that do not exist. */
     static final class FalseEvents extends Behaviour {
         private static final int SESSIONS = 64;
