@@ -83,6 +83,7 @@ public final class ContractNode {
     final List<String> failures = Collections.synchronizedList(new ArrayList<>());
     final Echo machine = new Echo();
     final ReplicaHost host;
+    volatile boolean tls;
 
     ContractNode(Stage stage) {
         this(stage, freshDisk(), Limits.DEFAULTS);
@@ -94,8 +95,12 @@ public final class ContractNode {
 
     /** {@code recovery} is what the protocols find out when they start. */
     ContractNode(Stage stage, InMemoryDisk disk, Limits limits, String recovery) {
+        this(stage, disk, limits, new ScriptedProtocol.Factory(recovery));
+    }
+
+    ContractNode(Stage stage, InMemoryDisk disk, Limits limits, ScriptedProtocol.Factory protocols) {
         this.stage = stage;
-        this.protocols = new ScriptedProtocol.Factory(recovery);
+        this.protocols = protocols;
         this.disk = new CommandedDisk(disk);
         HostSetup setup = new HostSetup(
                 1,
@@ -241,8 +246,11 @@ public final class ContractNode {
     }
 
     void query(FakeClient client, long id, String query) {
-        Bytes header =
-                Bytes.wrap(ClientWire.Query.newBuilder().setId(id).build().toByteArray());
+        query(client, ClientWire.Query.newBuilder().setId(id), query);
+    }
+
+    void query(FakeClient client, ClientWire.Query.Builder fields, String query) {
+        Bytes header = Bytes.wrap(fields.build().toByteArray());
         transport.clients().received(client, Frame.of(Frame.Kind.QUERY, 0, header, Bytes.utf8(query)));
         stage.settle();
     }
@@ -319,7 +327,7 @@ public final class ContractNode {
 
         @Override
         public boolean tls() {
-            return false;
+            return tls;
         }
 
         @Override

@@ -138,10 +138,21 @@ final class ScriptedProtocol implements Protocol {
     static final class Factory implements ProtocolFactory {
         private final List<ScriptedProtocol> started = new ArrayList<>();
         private final String recovery;
+        private final ReplyRule replies;
 
         /** {@code recovery} is what the protocols find out when they start; empty for nothing. */
         Factory(String recovery) {
+            this(recovery, ReplyRule.LEADER);
+        }
+
+        Factory(String recovery, ReplyRule replies) {
             this.recovery = recovery;
+            this.replies = replies;
+        }
+
+        @Override
+        public ReplyRule replies() {
+            return replies;
         }
 
         ScriptedProtocol group(int which) {
