@@ -5,8 +5,8 @@ import java.util.TreeSet;
 
 /**
  * After a restart, a replica does not blame the primary for requests that wait only because it lags itself. It would
- * leave the view alone, and be missing from every quorum until the next view. The grace ends after a fixed time, because
- * a Byzantine primary can keep a replica behind.
+ * leave the view alone, and be missing from every quorum until the next view. The grace ends after a fixed time,
+ * because a Byzantine primary can keep a replica behind.
  */
 final class StartGrace {
     private static final int REQUEST_TIMEOUTS = 15;
