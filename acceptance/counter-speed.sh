@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Rate, latency and CPU cost of 256-byte counter commands, of reads and of lock pairs, with all nodes and the client on this
 # machine: medians of three passes after a warm-up. It fails if an operation fails or is lost, never because of a rate.
-#   [PROTOCOL=pbft] [INIT=--insecure] acceptance/counter-speed.sh [SCALE]
+#   [PROTOCOL=pbft] [INIT=--insecure] [PROGRAM=other/build/bin/concordat] acceptance/counter-speed.sh [SCALE]
 . "$(dirname "$0")/lib.sh"
+CONCORDAT=${PROGRAM:-$CONCORDAT}
 DURATION=$(scaled 4 1)
 
 # measure NAME WARM-UP POINTS OPTIONS...: four passes in one client process; the first still counts as warm-up
@@ -23,9 +24,9 @@ measure() {
 
 await_quiet
 yardstick > /dev/null
-new_cluster c ${INIT:-} || exit 1
+new_cluster c --set limits.connections-per-client=256 ${INIT:-} || exit 1
 measure writes 90 64,1024,1 --service counter --payload 256
-measure clients 15 64 --service counter --payload 256 --clients 64 --sessions 64
+measure clients 15 64 --service counter --payload 256 --clients 64 --sessions 64 --timeout 30s
 measure reads 10 64 --service read
 measure locks 15 64 --service lock
 finish "{\"protocol\":\"${PROTOCOL:-raft}\",\"points\":$(jq -sc . "$STATE/points"),\"yardstick\":$(yardstick)}"
