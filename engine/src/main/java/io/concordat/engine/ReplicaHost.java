@@ -32,6 +32,7 @@ import io.concordat.transport.Transport.PeerReceiver.Flow;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -174,6 +175,14 @@ public final class ReplicaHost implements AutoCloseable {
         CompletableFuture<Void> over = new CompletableFuture<>();
         replica(group).transferLeadership(node, () -> over.complete(null));
         return over.thenApplyAsync(nothing -> status(group), ChangeFeed.LISTENERS);
+    }
+
+    /** As {@link io.concordat.api.Node#conditions}. Far cheaper than the {@link #metrics} of all groups. */
+    public List<Condition> conditions() {
+        return groups.all().stream()
+                .flatMap(group -> group.conditions().of(group.name()).stream())
+                .sorted(Comparator.comparing(Condition::group))
+                .toList();
     }
 
     /** Whether storage or an invariant has failed: the node must be closed. */

@@ -15,12 +15,12 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +31,8 @@ abstract class HostedNode implements Node {
     final MeterBindings meters;
     private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
     private final @Nullable Configuration fixed;
+    /** Groups are never removed or renamed. */
+    private final SortedMap<String, Integer> numbers = new ConcurrentSkipListMap<>();
 
     /**
      * Starts the replicas. After an exception, disk, transport and runtime still belong to the caller.
@@ -67,11 +69,12 @@ abstract class HostedNode implements Node {
 
     /** Throws {@link IllegalArgumentException} with the names of all groups if there is no such group. */
     final int number(String group) {
-        SortedMap<String, Integer> groups = new TreeMap<>();
-        host.groups().forEach((id, name) -> groups.put(name, id));
-        Integer number = groups.get(group);
+        if (!numbers.containsKey(group)) {
+            host.groups().forEach((id, name) -> numbers.put(name, id));
+        }
+        Integer number = numbers.get(group);
         if (number == null) {
-            throw new IllegalArgumentException("no group '" + group + "'; there are " + groups.keySet());
+            throw new IllegalArgumentException("no group '" + group + "'; there are " + numbers.keySet());
         }
         return number;
     }
@@ -98,10 +101,7 @@ abstract class HostedNode implements Node {
 
     @Override
     public List<Condition> conditions() {
-        List<Condition> all = new ArrayList<>();
-        metrics().forEach((group, status) -> status.getConditionsMap()
-                .forEach((code, message) -> all.add(new Condition(group, code, message))));
-        return List.copyOf(all);
+        return host.conditions();
     }
 
     @Override

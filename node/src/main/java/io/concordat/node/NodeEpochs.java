@@ -54,6 +54,7 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private final Object writing = new Object();
 
     private volatile EpochHistory known;
+    private volatile @Nullable Made made;
     private volatile long spareHeap;
     private volatile Runnable onChange = () -> {};
     private @Nullable Executor background;
@@ -133,8 +134,24 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
         return Objects.requireNonNullElse(known.configuration(), first);
     }
 
+    /** Each group asks, and a setup lists all groups. So they share one, or time and heap would be quadratic. */
     @Override
     public HostSetup setup(Configuration configuration) throws StartRefused {
+        long knownEpoch = known.epoch();
+        Made last = made;
+        if (last == null
+                || last.knownEpoch() != knownEpoch
+                || !last.configuration().equals(configuration)) {
+            last = new Made(configuration, knownEpoch, newSetup(configuration));
+            made = last;
+        }
+        return last.setup();
+    }
+
+    /** The key in {@code setup} depends on {@code knownEpoch}. */
+    private record Made(Configuration configuration, long knownEpoch, HostSetup setup) {}
+
+    private HostSetup newSetup(Configuration configuration) throws StartRefused {
         try {
             ConfigurationChecks.ofStart(configuration);
             List<HostedGroup> groups = new ArrayList<>();

@@ -51,6 +51,13 @@ public final class Conditions {
         return raised;
     }
 
+    /** By their codes. */
+    public List<Condition> of(String group) {
+        return raised.entrySet().stream()
+                .map(entry -> new Condition(group, entry.getKey(), entry.getValue()))
+                .toList();
+    }
+
     /** {@code listener} runs on the thread that makes the replica ready or not ready. It must not block. */
     void onReadinessChange(Runnable listener) {
         listeners.add(listener);
