@@ -59,10 +59,10 @@ load() { "${PROGRAM[@]}" load "$@" > "$1/load.out" 2>> "$STATE/load.log"; }
 status() { "$CONCORDAT" status --cluster "$1" -o json 2> /dev/null | jq -s 'map(select(.group == "blocks"))'; }
 leader() { status "$1" | jq 'map(select(.role == "leader" or .role == "primary")) | max_by(.term // .view) | .node // 1'; }
 
-# equal CLUSTER MEMBERS
+# equal CLUSTER MEMBERS: waits for at most 3 minutes, because a member may be fetching the store
 equal() {
-  local _
-  for _ in 1 2 3 4 5; do
+  local deadline=$((SECONDS + 180))
+  while [ "$SECONDS" -lt "$deadline" ]; do
     status "$1" | jq -e --argjson n "$2" 'map(.stateHash | values) | length == $n and (unique | length) == 1' > /dev/null && return
     sleep 2
   done
@@ -122,7 +122,7 @@ joins() {
   token=$("$CONCORDAT" member add --host 127.0.0.1 --cluster "$1" --timeout 60s) \
     && "$CONCORDAT" join "$token" "$1/node-$2" --no-start --set jvm.heap=256MiB || return 1
   start "$1/node-$2"
-  ready "$1/node-$2" && "$CONCORDAT" member promote "$2" --cluster "$1" --timeout 120s
+  ready "$1/node-$2" && "$CONCORDAT" member promote "$2" --cluster "$1" --timeout 180s
 }
 
 refused_without_store() {
@@ -145,8 +145,8 @@ a_run() {
   say "ok: $protocol: $LARGE commands, each executed once, while members were killed"
   bytes=$(sed -n 's/^bytes //p' "$dir/load.out")
   expect "$protocol: the store has its size" test "$bytes" -ge $((LARGE << 18))
-  expect "$protocol: a member that was away has fetched the store" grep -q 'fetching the durable store' "$STATE/$protocol"-node-?.log
   expect "$protocol: the members have equal states" equal "$dir" "$nodes"
+  expect "$protocol: a member that was away has fetched the store" grep -q 'fetching the durable store' "$STATE/$protocol"-node-?.log
   restarts "$dir" "$nodes" || return 1
   large=$MILLIS
   expect "$protocol: a restart takes $large ms, and $small ms at a tenth" test $((2 * large)) -le $((3 * small))

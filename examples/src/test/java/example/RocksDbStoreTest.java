@@ -10,12 +10,17 @@ import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.StartRefused;
+import io.concordat.node.ClusterRecovery;
+import io.concordat.node.ClusterRestore;
+import io.concordat.node.PortAllocator;
 import io.concordat.node.TestCluster;
+import io.concordat.remote.ConcordatAdmin;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +120,50 @@ class RocksDbStoreTest {
                 .hasMessageContaining("the durable store belongs to node 1 in group 0 of cluster");
         assertThat(countOnce("node", "store")).isEqualTo(2);
         assertThat(countOnce("node", "empty")).as("the log is still whole").isEqualTo(3);
+    }
+
+    private long countAt(Path member, RocksDbStore store) throws Exception {
+        try (Node node = Concordat.node(member)
+                .set("client.timeout", "120s")
+                .host("words", () -> new WordCounts(store))
+                .start()) {
+            return new TypedGroup<>(node.group("words"), WordCounts.CODEC)
+                    .submit(WORD)
+                    .get();
+        }
+    }
+
+    @Test
+    void restoreAndRecoveryCarryTheStoreIntoANewCluster() throws Exception {
+        int port = PortAllocator.freeRun(20);
+        RocksDbStore first = open("first");
+        Path backup = home.resolve("backup");
+        try (Node node = Concordat.node(home.resolve("old"))
+                        .raft("a=127.0.0.1:" + port)
+                        .openPorts()
+                        .set("client.timeout", "120s")
+                        .host("words", () -> new WordCounts(first))
+                        .start();
+                ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("old/admin.toml"))) {
+            TypedGroup<Word, Long> words = new TypedGroup<>(node.group("words"), WordCounts.CODEC);
+            assertThat(words.submit(WORD).get()).isEqualTo(1);
+            // More than one piece.
+            for (String letter : List.of("a", "b", "c", "d", "e")) {
+                words.submit(new Word(letter.repeat(250_000))).get();
+            }
+            admin.within(Duration.ofMinutes(2)).backup(backup);
+        }
+        ClusterRestore.from(backup).basePort(port + 10).into(home.resolve("new"));
+        Path member = home.resolve("new/node-1");
+        assertThatThrownBy(() -> countAt(member, first)).hasMessageContaining("needs empty ones");
+        RocksDbStore restored = open("restored");
+        assertThat(countAt(member, restored)).isEqualTo(2);
+        assertThatThrownBy(() -> countAt(member, open("empty"))).hasMessageContaining("lacks the checkpoint");
+
+        ClusterRecovery.of(member).host("words", () -> new WordCounts(restored)).run();
+        RocksDbStore recovered = open("recovered");
+        assertThat(countAt(member, recovered)).isEqualTo(3);
+        assertThat(recovered.summary().bytes()).isEqualTo(first.summary().bytes());
     }
 
     @Test
