@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,8 +28,8 @@ final class StoreFetch {
     private static final long CHECK_NANOS = 250_000_000;
     private static final long STALLED_NANOS = 15_000_000_000L;
 
-    /** A member may be so many times slower than the transfer rate. It doubles whenever one was too slow. */
-    private static final double FIRST_PATIENCE = 16;
+    /** What a member may take for a piece beyond the transfer rate. It doubles whenever one was too slow. */
+    private static final double FIRST_PATIENCE_NANOS = 250_000_000;
 
     private final SnapshotFetch.Context context;
     private final SnapshotStore store;
@@ -38,7 +39,7 @@ final class StoreFetch {
     private final long pieceNanos;
     private final Deque<Integer> sources;
     private final Consumer<@Nullable String> ended;
-    private double patience = FIRST_PATIENCE;
+    private double patience = FIRST_PATIENCE_NANOS;
     private volatile @Nullable Attempt attempt;
 
     private final class Attempt {
@@ -216,7 +217,7 @@ final class StoreFetch {
             return;
         }
         long now = now();
-        double allowed = STALLED_NANOS + patience * pieceNanos * (present.written() + 1);
+        double allowed = STALLED_NANOS + (patience + pieceNanos) * (present.written() + 1);
         if (!present.asked.isEmpty() && now - present.progressAt > STALLED_NANOS + pieceNanos) {
             giveUp(present, "it does not answer");
         } else if (now - present.began > allowed && !sources.isEmpty()) {
@@ -224,11 +225,11 @@ final class StoreFetch {
             sources.add(present.node);
             giveUp(present, "it is slow, so another member is tried");
         } else {
-            new TreeMap<>(present.asked).forEach((number, at) -> {
-                if (now - at > TIMEOUT_NANOS) {
-                    ask(present, number);
-                }
-            });
+            // Repeating all requests would fill a slow link with copies.
+            Map.Entry<Integer, Long> first = present.asked.firstEntry();
+            if (first != null && now - first.getValue() > TIMEOUT_NANOS && now - present.progressAt > TIMEOUT_NANOS) {
+                ask(present, first.getKey());
+            }
             pump(present);
             schedule(present, CHECK_NANOS, () -> look(present));
         }

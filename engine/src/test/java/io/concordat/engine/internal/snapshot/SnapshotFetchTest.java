@@ -258,7 +258,7 @@ class SnapshotFetchTest {
         Attempt attempt = new Attempt(wanted.id(), 2, 3);
         attempt.schedule(10 * SECOND, () -> sources.get(3).silent = false);
         mustHaveStore(attempt.run(), content);
-        assertThat(attempt.now).isLessThan(20 * SECOND);
+        assertThat(attempt.now).as("before its second window arrives").isLessThan(28 * SECOND);
     }
 
     @Test
