@@ -32,6 +32,9 @@ import java.util.stream.IntStream;
 
 /** The operations of one service. Each is retried by its session until it has a definite outcome. */
 final class BenchWorkload {
+    /** The TLS handshakes of all clients at once would share this one process, and none would end in time. */
+    private static final int CONNECTING_AT_ONCE = 2;
+
     private static final Duration SESSION = Duration.ofMinutes(2);
     private static final Duration LOCK_TTL = Duration.ofSeconds(30);
     /** Commands in flight while locks are taken that stay held. */
@@ -68,6 +71,9 @@ final class BenchWorkload {
     void open(Duration timeout) {
         for (int i = 0; i < plan.sessions(); i++) {
             locks.add(new LockCalls(client(i), SESSION, timeout));
+            if (i >= CONNECTING_AT_ONCE && i - CONNECTING_AT_ONCE < clients.size()) {
+                ClientSession unused = locks.get(i - CONNECTING_AT_ONCE).session();
+            }
         }
         for (LockCalls calls : locks) {
             ClusterClient client = client(sessions.size());
