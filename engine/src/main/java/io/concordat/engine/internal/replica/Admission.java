@@ -62,6 +62,9 @@ public final class Admission {
         /** From an administrator. */
         void admin(ClientConnection from, long id, AdminRequest request);
 
+        /** A client has sent something while the group has no leader. */
+        void missed();
+
         void closed(ClientConnection connection);
     }
 
@@ -81,6 +84,9 @@ public final class Admission {
     public void received(ClientConnection client, Frame frame) {
         try {
             rejectPadding(frame);
+            if (owner.role().leader() == 0) {
+                owner.missed();
+            }
             switch (frame.kind()) {
                 case BUNDLE -> bundle(client, frame);
                 case QUERY -> query(client, frame);

@@ -754,6 +754,11 @@ final class Replica extends ReplicaLoop {
         }
 
         @Override
+        public void missed() {
+            ticker.demanded();
+        }
+
+        @Override
         public void bundle(Arrival arrival) {
             postHere(() -> batcher.bundle(arrival, now), () -> {
                 arrival.taken().run();

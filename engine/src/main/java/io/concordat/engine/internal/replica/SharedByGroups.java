@@ -13,6 +13,7 @@ public final class SharedByGroups {
     /** So many groups beside the first have threads of their own. Further ones use the same loops for protocols. */
     private static final int WITH_THREADS = 4;
 
+    final ElectionTurns elections = new ElectionTurns();
     private final HostRuntime runtime;
     private final SharedHeartbeats heartbeats;
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Times the ticks of a replica: every 10 ms while it is busy, about once per heartbeat while it rests, and rarely
- * while it sleeps. Confined to the loop once started.
+ * while it sleeps. It gets none while it waits for its {@link ElectionTurn}. Confined to the loop once started.
  */
 final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
@@ -21,11 +21,13 @@ final class Ticker {
     private final Quiescence quiescence;
     private final LongConsumer tick;
 
+    private final ElectionTurn turn;
     private volatile long due;
     private volatile boolean stopped;
     private long busyUntil;
     private long deadline = Long.MAX_VALUE;
     private boolean asleep;
+    private volatile boolean waiting;
     /** Not null while the next tick is a late one. */
     private Loop.@Nullable Timer resting;
 
@@ -35,6 +37,7 @@ final class Ticker {
         this.protocol = protocol;
         this.quiescence = quiescence;
         this.tick = tick;
+        this.turn = new ElectionTurn(parts.node.shared().elections, () -> parts.loop.execute(this::check));
         this.busyUntil = parts.node.now() + BUSY_NANOS;
     }
 
@@ -47,11 +50,20 @@ final class Ticker {
         stopped = true;
         asleep = false;
         quiescence.withdraw();
+        turn.release();
     }
 
     /** The replica has written or executed something. */
     void busy(long now) {
         busyUntil = now + BUSY_NANOS;
+    }
+
+    /** A client has asked for this group, which has no leader. Any thread. */
+    void demanded() {
+        turn.demanded(parts.node.now());
+        if (waiting) {
+            parts.loop.execute(this::check);
+        }
     }
 
     /** The cluster time of the next timer of the state machine or of a session. It keeps its precision. */
@@ -69,12 +81,17 @@ final class Ticker {
 
     /** After events: ends a rest or a sleep that they have disturbed, or begins a sleep. */
     void check() {
+        if (waiting && !stopped && mayTick()) {
+            waiting = false;
+            schedule(0);
+        }
         if (resting == null) {
             return;
         }
         long rest = rest();
         boolean sleeps = rest > 0 && quiescence.permitsSleep();
         if (sleeps && !asleep) {
+            turn.release();
             resting.cancel();
             resting = schedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
         } else if (rest == 0 || (asleep && !sleeps)) {
@@ -83,6 +100,10 @@ final class Ticker {
             schedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
         }
         asleep = sleeps;
+    }
+
+    private boolean mayTick() {
+        return !parts.rests() || turn.permits(parts.node.now(), protocol.status());
     }
 
     private long rest() {
@@ -97,7 +118,8 @@ final class Ticker {
     private void run() {
         resting = null;
         asleep = false;
-        if (!stopped) {
+        waiting = !stopped && !mayTick();
+        if (!stopped && !waiting) {
             tick.accept(due);
             long rest = rest();
             Loop.Timer next = schedule(rest == 0 ? TICK_NANOS : parts.untilNext(rest));

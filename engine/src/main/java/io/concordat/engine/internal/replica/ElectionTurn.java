@@ -1,0 +1,57 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.protocol.Protocol;
+
+/**
+ * One replica's use of the {@link ElectionTurns}. It keeps its turn after the election until it sleeps, because its
+ * heartbeats cost as much as the votes. A replica that a client asks for needs no turn. Confined to the loop.
+ */
+final class ElectionTurn {
+    private static final long FIRST_NANOS = 5_000_000_000L;
+    private static final long LONGEST_NANOS = 64 * FIRST_NANOS;
+
+    private final ElectionTurns turns;
+    private final Runnable granted;
+    private boolean asked;
+    private boolean held;
+    private long heldSince;
+    private volatile long demandedUntil = Long.MIN_VALUE; // a monotonic clock may be negative
+
+    /** Doubles while no leader is found, so that it exceeds any election timeout in the end. */
+    private long length = FIRST_NANOS;
+
+    /** {@code granted} runs on any thread when a wait has ended. */
+    ElectionTurn(ElectionTurns turns, Runnable granted) {
+        this.turns = turns;
+        this.granted = granted;
+    }
+
+    /** Any thread. */
+    void demanded(long now) {
+        demandedUntil = now + FIRST_NANOS;
+    }
+
+    /** Whether the replica may tick. Otherwise it waits for its turn. */
+    boolean permits(long now, Protocol.Status status) {
+        boolean seeks = status.leader() == 0
+                && (status.role() == Protocol.Role.FOLLOWER || status.role() == Protocol.Role.CANDIDATE);
+        if (held ? now - heldSince >= length : !seeks) {
+            length = seeks ? Math.min(2 * length, LONGEST_NANOS) : FIRST_NANOS;
+            release();
+        }
+        if (seeks && !held) {
+            asked = true;
+            held = turns.take(granted);
+            heldSince = now;
+        }
+        return !seeks || held || now < demandedUntil;
+    }
+
+    void release() {
+        if (asked) {
+            asked = false;
+            held = false;
+            turns.release(granted);
+        }
+    }
+}
