@@ -9,8 +9,8 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.ForeignSnapshot;
-import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.files.BackupFile;
 import io.concordat.files.BackupHead;
 import io.concordat.files.ClientFile;
@@ -170,7 +170,7 @@ public final class ClusterRestore {
         for (GroupDefinition group : backup.head().configuration().groups()) {
             try {
                 snapshot(backup, group).verify();
-            } catch (SnapshotStore.DamagedSnapshotException e) {
+            } catch (DamagedSnapshotException e) {
                 throw BackupFile.damaged(file, "group " + group.name() + ": " + e.getMessage());
             }
             indexes.put(group.name(), backup.snapshot(group.id()).index());

@@ -15,7 +15,6 @@ import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
-import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.TreeRecords;
 import io.concordat.error.ErrorCode;

@@ -11,7 +11,6 @@ import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
-import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.state.BucketDigests;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;

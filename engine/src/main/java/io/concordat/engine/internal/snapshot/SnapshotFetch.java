@@ -5,7 +5,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
-import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.state.BucketDigests;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark.SnapshotId;

@@ -89,6 +89,11 @@ public final class SnapshotStore {
         return importer;
     }
 
+    private static DamagedSnapshotException damaged(Manifest manifest, int number, ChunkFiles.Broken cause) {
+        String record = "snapshot " + manifest.index() + " chunk " + number;
+        return new DamagedSnapshotException(cause.file, record, String.valueOf(cause.getMessage()));
+    }
+
     /** For one attempt of a transfer. It is swept once no draft is open. */
     StoreSpool newSpool() {
         return new StoreSpool(folder, "incoming-" + spooled.incrementAndGet() + "-", PART);
@@ -184,7 +189,7 @@ public final class SnapshotStore {
             if (e.missing) {
                 return null;
             }
-            throw DamagedSnapshotException.chunk(manifest, number, e);
+            throw damaged(manifest, number, e);
         }
     }
 
@@ -193,7 +198,7 @@ public final class SnapshotStore {
         try {
             return files.read(manifest.chunks().get(number));
         } catch (ChunkFiles.Broken e) {
-            throw DamagedSnapshotException.chunk(manifest, number, e);
+            throw damaged(manifest, number, e);
         }
     }
 
@@ -403,49 +408,5 @@ public final class SnapshotStore {
         published.values().forEach(m -> checkpointOf(m).ifPresent(named::add));
         drafts.forEach(d -> named.add(d.checkpoint));
         checkpoints.keepOnly(named);
-    }
-
-    /** A snapshot that is not what was written, or never was what it claims to be. */
-    public static final class DamagedSnapshotException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        private final String file;
-        private final String record;
-        private final boolean disproved;
-
-        DamagedSnapshotException(String file, String record, String message) {
-            this(file, record, message, false);
-        }
-
-        private DamagedSnapshotException(String file, String record, String message, boolean disproved) {
-            super(file + ": " + record + ": " + message);
-            this.file = file;
-            this.record = record;
-            this.disproved = disproved;
-        }
-
-        private static DamagedSnapshotException chunk(Manifest manifest, int number, ChunkFiles.Broken cause) {
-            String record = "snapshot " + manifest.index() + " chunk " + number;
-            return new DamagedSnapshotException(cause.file, record, String.valueOf(cause.getMessage()));
-        }
-
-        /** Every chunk is what the manifest names; the manifest itself claims what is not so. */
-        static DamagedSnapshotException disproved(long index, String message) {
-            return new DamagedSnapshotException("manifest", "snapshot " + index, message, true);
-        }
-
-        /** Whether the files are intact, but the state that the manifest claims is not the one they hold. */
-        public boolean disproved() {
-            return disproved;
-        }
-
-        /** The file's name in the group's snapshot folder. */
-        public String file() {
-            return file;
-        }
-
-        public String record() {
-            return record;
-        }
     }
 }

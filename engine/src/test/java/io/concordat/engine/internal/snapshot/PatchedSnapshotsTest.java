@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.InMemoryFolder;
 import io.concordat.engine.disk.SnapshotFolder;
-import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.SeededRandom;

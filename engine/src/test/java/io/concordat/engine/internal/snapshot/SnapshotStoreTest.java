@@ -13,7 +13,6 @@ import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
-import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.Event;

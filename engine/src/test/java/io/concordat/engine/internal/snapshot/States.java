@@ -9,7 +9,6 @@ import io.concordat.config.Membership.Member;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
-import io.concordat.engine.internal.snapshot.SnapshotStore.DamagedSnapshotException;
 import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.runtime.HostRuntime.SeededRandom;
