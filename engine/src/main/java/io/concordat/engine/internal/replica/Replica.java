@@ -414,7 +414,10 @@ final class Replica extends ReplicaLoop {
     }
 
     private boolean unoccupied() {
-        return backpressure.held() == 0 && admin.isEmpty() && conditions().all().isEmpty();
+        return backpressure.held() == 0
+                && admin.isEmpty()
+                && applier.applied() >= progress.handed().index()
+                && conditions().all().isEmpty();
     }
 
     @Override

@@ -34,6 +34,7 @@ final class ScriptedProtocol implements Protocol {
     private volatile Protocol.Status status;
     private volatile long proposable;
     private volatile boolean silentToOperators;
+    private volatile long idleNanos;
 
     ScriptedProtocol(ProtocolStart start, String recovery) {
         this.start = start;
@@ -63,6 +64,21 @@ final class ScriptedProtocol implements Protocol {
 
     void proposable(long nanos) {
         proposable = nanos;
+    }
+
+    /** From now on its state is the number 1, and it needs a tick only every {@code nanos}. */
+    void quiescent(long nanos) {
+        idleNanos = nanos;
+    }
+
+    @Override
+    public long idleNanos() {
+        return idleNanos;
+    }
+
+    @Override
+    public List<Long> quiescentState() {
+        return List.of(1L);
     }
 
     List<Event> events() {

@@ -20,6 +20,8 @@ final class StepStage implements HostRuntime, ContractNode.Stage {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final PriorityQueue<Alarm> alarms =
             new PriorityQueue<>(Comparator.comparingLong(Alarm::at).thenComparingLong(Alarm::order));
+    private final ArrayDeque<Runnable> held = new ArrayDeque<>();
+    private String heldLoop = "";
     private long nanos = 1;
     private long alarmsSoFar;
     private int depth;
@@ -37,6 +39,18 @@ final class StepStage implements HostRuntime, ContractNode.Stage {
             depth = deeper;
             task.run();
         });
+    }
+
+    /** The loop of this name runs no task until {@link #release}. */
+    void hold(String loop) {
+        heldLoop = loop;
+    }
+
+    void release() {
+        heldLoop = "";
+        held.forEach(this::handOver);
+        held.clear();
+        settle();
     }
 
     @Override
@@ -92,15 +106,20 @@ final class StepStage implements HostRuntime, ContractNode.Stage {
             @Override
             public void execute(Runnable task) {
                 unfinished++;
-                handOver(() -> {
+                Runnable counted = () -> {
                     task.run();
                     unfinished--;
-                });
+                };
+                if (name.equals(heldLoop)) {
+                    held.add(counted);
+                } else {
+                    handOver(counted);
+                }
             }
 
             @Override
             public void executeHereWhenIdle(Runnable task) {
-                if (unfinished > 0) {
+                if (unfinished > 0 || name.equals(heldLoop)) {
                     execute(task);
                     return;
                 }
