@@ -14,9 +14,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Gives an administrator the snapshots of a node, for a backup. Blocks on the disk. */
 record BackupService(HostedGroups groups) {
-    /** Each backup keeps one snapshot from being removed. They count as readers with numbers that no node has. */
-    private static final int READERS = 4;
-
     private static final int SESSION_BYTES = 16;
     private static final long GIVE_UP_NANOS = 1_000_000_000;
 
@@ -55,8 +52,7 @@ record BackupService(HostedGroups groups) {
     }
 
     private CompletableFuture<Bytes> piece(int number, SnapshotId id, int piece) throws StartRefused {
-        int reader = -1 - Math.floorMod(id.manifest().bytes().u64(0), READERS);
-        Bytes content = group(number).parts.snapshots.server.piece(reader, id.index(), id.manifest(), piece);
+        Bytes content = group(number).parts.snapshots.server.pieceOfBackup(id, piece);
         if (content == null) {
             throw new StartRefused(ErrorCode.SNAPSHOT_REFUSED, "this piece of the snapshot is gone or damaged here");
         }

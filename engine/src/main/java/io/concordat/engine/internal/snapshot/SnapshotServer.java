@@ -37,6 +37,7 @@ public final class SnapshotServer {
     private final Executor pool;
     private final Clock clock;
     private final Sender sender;
+    private final BackupReaders backups = new BackupReaders();
     private volatile long bytesPerSecond;
     private final TreeMap<Integer, Pin> pins = new TreeMap<>(); // under itself
     private final ConcurrentMap<Integer, AtomicInteger> reading = new ConcurrentHashMap<>();
@@ -98,6 +99,11 @@ public final class SnapshotServer {
         return content == null
                 ? new SnapshotMessage.Absent(ask.index(), ask.manifest(), ask.number())
                 : new SnapshotMessage.Piece(ask.index(), ask.manifest(), ask.number(), content);
+    }
+
+    /** As {@link #piece}, for a backup, which asks for one piece after the other. */
+    public @Nullable Bytes pieceOfBackup(SnapshotId id, int number) {
+        return piece(backups.readerOf(id, number), id.index(), id.manifest(), number);
     }
 
     /** A chunk, or with a negative number the manifest; null if it is not here. Pins the snapshot. Blocks. */

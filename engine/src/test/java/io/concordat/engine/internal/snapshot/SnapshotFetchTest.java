@@ -292,6 +292,27 @@ class SnapshotFetchTest {
         assertThat(mine.list()).noneMatch(file -> file.startsWith("restored"));
     }
 
+    @Test
+    void aBackupContinuesWhileLaterOnesReadTheSameStore() throws IOException {
+        int pieces = 8;
+        Bytes content = durableSources(pieces << 20, 2);
+        SnapshotId id = wanted.id();
+        SnapshotServer server =
+                new SnapshotServer(sources.get(2).store, Runnable::run, new Attempt(id), (to, message) -> {}, 1);
+
+        for (int step = 0; step < pieces + 6; step++) {
+            for (int began : new int[] {0, 6, 6}) {
+                int piece = step - began;
+                if (piece >= 0 && piece < pieces) {
+                    Bytes read = server.pieceOfBackup(id, id.chunks() + piece);
+                    assertThat(content.slice(piece << 20, 1 << 20).equals(read))
+                            .as("piece %d of the backup that began at step %d", piece, began)
+                            .isTrue();
+                }
+            }
+        }
+    }
+
     private void mustHaveIt(Attempt attempt) {
         assertThat(attempt.failure).isNull();
         assertThat(attempt.complete).isNotNull();
