@@ -30,6 +30,8 @@ import org.rocksdb.WriteOptions;
  *
  * <p>The directory holds {@code working}, {@code checkpoints/NAME} and {@code scratch}. A checkpoint shares its table
  * files with the working database by hard links. It is built in {@code scratch} and renamed, so it is whole or absent.
+ *
+ * <p>A call of a closed database crashes the JVM. So the working database is used, replaced and closed under one lock.
  */
 public final class RocksDbStore implements DurableStore, Closeable {
     /** Of a key or a value. */
@@ -41,17 +43,17 @@ public final class RocksDbStore implements DurableStore, Closeable {
         RocksDB.loadLibrary();
     }
 
+    // Commands wait while a checkpoint flushes the write buffer, so it is small.
+    private static final Options OPTIONS =
+            new Options().setCreateIfMissing(true).setWriteBufferSize(16 << 20);
+
+    // The log of the group replaces the write-ahead log. Options are never closed: a transfer may outlast the store.
+    private static final WriteOptions UNLOGGED = new WriteOptions().setDisableWAL(true);
+
     private final Path working;
     private final Path checkpoints;
     private final Path scratch;
     private final FileChannel lock;
-
-    // Commands wait while a checkpoint flushes the write buffer, so it is small.
-    private final Options options = new Options().setCreateIfMissing(true).setWriteBufferSize(16 << 20);
-
-    // The log of the group replaces the write-ahead log.
-    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-
     private Database database;
 
     /** Empty until the node reverts it to a checkpoint. */
@@ -72,16 +74,23 @@ public final class RocksDbStore implements DurableStore, Closeable {
         this.database = new Database(working);
     }
 
-    public Optional<Bytes> get(Bytes key) {
+    public synchronized Optional<Bytes> get(Bytes key) {
         try {
-            return Optional.ofNullable(database.rocks.get(key.toArray())).map(Bytes::wrap);
+            return Optional.ofNullable(rocks().get(key.toArray())).map(Bytes::wrap);
         } catch (RocksDBException e) {
             throw new UncheckedIOException(new IOException(e));
         }
     }
 
+    private RocksDB rocks() {
+        if (!database.rocks.isOwningHandle()) {
+            throw new IllegalStateException("the database " + working + " is closed");
+        }
+        return database.rocks;
+    }
+
     /** Key and value have at most {@link #MAX_BYTES} each. */
-    public void put(Bytes key, Bytes value) {
+    public synchronized void put(Bytes key, Bytes value) {
         if (key.length() > MAX_BYTES || value.length() > MAX_BYTES) {
             throw new IllegalArgumentException("a key or value has at most " + MAX_BYTES + " bytes");
         }
@@ -89,20 +98,20 @@ public final class RocksDbStore implements DurableStore, Closeable {
         database.add(key, value);
     }
 
-    public void remove(Bytes key) {
+    public synchronized void remove(Bytes key) {
         get(key).ifPresent(old -> database.remove(key, old));
     }
 
     @Override
-    public Summary summary() {
+    public synchronized Summary summary() {
         return database.summary();
     }
 
     @Override
-    public void save(String checkpoint) throws IOException {
+    public synchronized void save(String checkpoint) throws IOException {
         Path built = scratch.resolve(checkpoint);
         deleteTree(built);
-        try (Checkpoint links = Checkpoint.create(database.rocks)) {
+        try (Checkpoint links = Checkpoint.create(rocks())) {
             links.createCheckpoint(built.toString());
         } catch (RocksDBException e) {
             throw new IOException(e);
@@ -111,7 +120,10 @@ public final class RocksDbStore implements DurableStore, Closeable {
     }
 
     @Override
-    public void revert(String checkpoint) throws IOException {
+    public synchronized void revert(String checkpoint) throws IOException {
+        if (!lock.isOpen()) {
+            throw new IOException("the store of " + working + " is closed");
+        }
         database.close();
         deleteTree(working);
         Files.createDirectory(working);
@@ -130,7 +142,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
     public InputStream read(String checkpoint) throws IOException {
         try {
             return new EntryStream(RocksDB.openReadOnly(
-                    options, checkpoints.resolve(checkpoint).toString()));
+                    OPTIONS, checkpoints.resolve(checkpoint).toString()));
         } catch (RocksDBException e) {
             throw new IOException(e);
         }
@@ -187,10 +199,8 @@ public final class RocksDbStore implements DurableStore, Closeable {
 
     /** After the node. */
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         database.close();
-        unlogged.close();
-        options.close();
         lock.close();
     }
 
@@ -222,7 +232,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
     }
 
     /** An open database, and its summary, which each write keeps up to date. */
-    private final class Database implements AutoCloseable {
+    private static final class Database implements AutoCloseable {
         private final RocksDB rocks;
         private StoreDigest digest = new StoreDigest();
         private long bytes;
@@ -234,7 +244,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
                 digest = StoreDigest.decode(saved.slice(Long.BYTES, StoreDigest.BYTES));
             }
             // A checkpoint that has lost its files must not open as an empty database.
-            try (Options opening = new Options(options).setCreateIfMissing(!Files.exists(directory))) {
+            try (Options opening = new Options(OPTIONS).setCreateIfMissing(!Files.exists(directory))) {
                 rocks = RocksDB.open(opening, directory.toString());
             } catch (RocksDBException e) {
                 throw new IOException(e);
@@ -243,7 +253,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
 
         void add(Bytes key, Bytes value) {
             try {
-                rocks.put(unlogged, key.toArray(), value.toArray());
+                rocks.put(UNLOGGED, key.toArray(), value.toArray());
             } catch (RocksDBException e) {
                 throw new UncheckedIOException(new IOException(e));
             }
@@ -253,7 +263,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
 
         void remove(Bytes key, Bytes value) {
             try {
-                rocks.delete(unlogged, key.toArray());
+                rocks.delete(UNLOGGED, key.toArray());
             } catch (RocksDBException e) {
                 throw new UncheckedIOException(new IOException(e));
             }

@@ -99,6 +99,19 @@ class RocksDbStoreTest {
         assertThat(store.checkpoints()).containsExactly("1");
     }
 
+    /** A node does not wait for ever for its threads, and a closed database of RocksDB crashes the JVM. */
+    @Test
+    void aCallAfterTheCloseFails() throws IOException {
+        RocksDbStore store = open("one");
+        store.save("1");
+        store.close();
+
+        assertThatThrownBy(() -> store.get(A)).hasMessageContaining("is closed");
+        assertThatThrownBy(() -> store.put(A, A)).hasMessageContaining("is closed");
+        assertThatThrownBy(() -> store.save("2")).hasMessageContaining("is closed");
+        assertThatThrownBy(() -> store.revert("1")).hasMessageContaining("is closed");
+    }
+
     private long countOnce(String member, String storeName) throws Exception {
         try (RocksDbStore store = new RocksDbStore(home.resolve(storeName));
                 Node node = Concordat.node(home.resolve(member))
