@@ -149,7 +149,7 @@ class SnapshotFetchTest {
             pieces++;
             SnapshotMessage received = answer;
             if (answer instanceof SnapshotMessage.Piece piece
-                    && (source.wrongContent || source.wrongChunks && piece.number() >= 0)) {
+                    && (source.wrongContent || (source.wrongChunks && piece.number() >= 0))) {
                 received = new SnapshotMessage.Piece(
                         piece.index(), piece.manifest(), piece.number(), changed(piece.content()));
             }
