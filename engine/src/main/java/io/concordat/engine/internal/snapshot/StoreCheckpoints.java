@@ -270,7 +270,15 @@ public final class StoreCheckpoints implements StoreKeeper {
     @Nullable
     Bytes piece(int reader, long index, Summary state, int number) throws IOException {
         StoreStreams.Content content = new StoreStreams.Content(name(index, state), state.bytes());
-        return call("read", () -> streams.piece(reader, content, number, () -> read(index, state)));
+        return call(
+                "read",
+                () -> streams.piece(reader, content, number, () -> {
+                    // A removal ends the trust before it closes the streams, so none can begin after that.
+                    if (!trusted.contains(content.checkpoint())) {
+                        throw new IOException("the checkpoint " + content.checkpoint() + " is no longer kept");
+                    }
+                    return read(index, state);
+                }));
     }
 
     /** Closes the streams of all others. */

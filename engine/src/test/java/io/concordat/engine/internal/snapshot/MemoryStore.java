@@ -16,6 +16,7 @@ public final class MemoryStore implements DurableStore {
     public Bytes value = Bytes.EMPTY;
     public int streams;
     public int received;
+    Runnable whileDeleting = () -> {};
 
     private static Summary of(Bytes value) {
         return new Summary(Hash.of(value), value.length());
@@ -70,6 +71,7 @@ public final class MemoryStore implements DurableStore {
 
     @Override
     public void delete(String checkpoint) {
+        whileDeleting.run();
         saved.remove(checkpoint);
     }
 }

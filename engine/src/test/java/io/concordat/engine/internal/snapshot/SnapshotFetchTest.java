@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.concordat.api.DurableStore.Summary;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -248,6 +250,23 @@ class SnapshotFetchTest {
         myStore.save(name.substring(0, name.indexOf("-00000")) + "-0");
         myStore.saved.put(name, Bytes.utf8("forged"));
         mustHaveStore(new Attempt(wanted.id(), 2).run(), content);
+    }
+
+    @Test
+    void aLateRequestDoesNotReadACheckpointThatIsBeingDeleted() throws IOException {
+        StoreCheckpoints checkpoints = withStore(mine, myStore, 1).checkpoints();
+        checkpoints.open(myStore, 0, null);
+        myStore.value = Bytes.utf8("content");
+        Summary state = myStore.summary();
+        checkpoints.save(50, state);
+        checkpoints.save(60, state);
+        myStore.whileDeleting = () -> assertThat(catchThrowable(() -> checkpoints.piece(2, 50, state, 0)))
+                .isInstanceOf(IOException.class);
+
+        checkpoints.keepOnly(Set.of());
+
+        assertThat(myStore.saved).doesNotContainKey(checkpoints.name(50, state));
+        assertThat(myStore.streams).isZero();
     }
 
     @Test
