@@ -15,6 +15,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -35,6 +37,9 @@ public final class Services implements StateMachine {
 
     private final TreeMap<Bytes, StateMachine> mounted = new TreeMap<>();
     private final String names;
+
+    /** The services that the last call of apply, expire or sessionEnded has reached. */
+    private final List<StateMachine> reached = new ArrayList<>();
 
     /** Throws {@link IllegalArgumentException} for a name that is empty or longer than 255 bytes. */
     public Services(SortedMap<String, ? extends StateMachine> byName) {
@@ -112,10 +117,11 @@ public final class Services implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
+        reached.clear();
         Bytes reply = call(
                 command.bytes(),
                 Bytes.EMPTY,
-                (machine, prefix, own) -> answered(machine.apply(new MountedCommand(command, prefix, own))));
+                (machine, prefix, own) -> answered(reach(machine).apply(new MountedCommand(command, prefix, own))));
         return reply.isEmpty() ? unknown(command.bytes(), command.revision() == 1) : reply;
     }
 
@@ -153,6 +159,17 @@ public final class Services implements StateMachine {
         return call(command, false, (machine, prefix, own) -> machine.keyedOnly(own));
     }
 
+    private StateMachine reach(StateMachine machine) {
+        reached.add(machine);
+        return machine;
+    }
+
+    /** True if each service that the call has reached has undone it. Otherwise all services are opened anew. */
+    @Override
+    public boolean rolledBack() {
+        return !reached.isEmpty() && reached.stream().allMatch(StateMachine::rolledBack);
+    }
+
     /**
      * The metrics of all services. Each key begins with the name of the service and a full stop. A service that throws
      * or returns null has the figure {@code metrics-failed}, and does not hide those of the others.
@@ -179,10 +196,11 @@ public final class Services implements StateMachine {
     /** Calls only the services whose deadline is the first, so that deadlines are in order across services. */
     @Override
     public void expire(Expiry due) {
+        reached.clear();
         long first = nextDeadline();
         mounted.forEach((prefix, machine) -> {
             if (machine.nextDeadline() <= first) {
-                machine.expire(new MountedCommand(due, prefix, Bytes.EMPTY));
+                reach(machine).expire(new MountedCommand(due, prefix, Bytes.EMPTY));
             }
         });
     }
@@ -198,8 +216,9 @@ public final class Services implements StateMachine {
 
     @Override
     public void sessionEnded(Bytes session, Expiry at) {
+        reached.clear();
         mounted.forEach(
-                (prefix, machine) -> machine.sessionEnded(session, new MountedCommand(at, prefix, Bytes.EMPTY)));
+                (prefix, machine) -> reach(machine).sessionEnded(session, new MountedCommand(at, prefix, Bytes.EMPTY)));
     }
 
     @Override

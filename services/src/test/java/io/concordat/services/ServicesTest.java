@@ -68,6 +68,12 @@ class ServicesTest {
         }
 
         @Override
+        public boolean rolledBack() {
+            calls.add(name + " rolled back");
+            return true;
+        }
+
+        @Override
         public Frozen freeze() {
             byte[] copy = own.clone();
             return out -> out.write(copy);
@@ -101,6 +107,23 @@ class ServicesTest {
         others.add("x", 10).join();
         assertThat(counters.get("x").join()).isEqualTo(new CounterResult.Value(1));
         assertThat(others.get("x").join()).isEqualTo(new CounterResult.Value(10));
+    }
+
+    @Test
+    void aRollbackReachesTheServicesOfTheLastCall() {
+        Services services = services();
+        TestMachine machine = new TestMachine(services);
+        machine.apply(Services.prefix("a"));
+        assertThat(services.rolledBack()).isTrue();
+
+        b.deadlines.add(0L);
+        services.expire(machine.command(Bytes.EMPTY));
+        assertThat(services.rolledBack()).isTrue();
+        assertThat(calls).filteredOn(call -> call.endsWith("back")).containsExactly("a rolled back", "b rolled back");
+
+        // The counters do not override it.
+        services.sessionEnded(Bytes.EMPTY, machine.command(Bytes.EMPTY));
+        assertThat(services.rolledBack()).isFalse();
     }
 
     @Test
