@@ -42,14 +42,15 @@ class TrustPageTest {
     private final Set<String> explained = new TreeSet<>();
 
     @Test
-    void everyFieldThatIsSentIsExplained() throws IOException {
+    void everyFieldThatIsSentIsExplained() throws IOException, ClassNotFoundException {
         List.of(
                         PbftMessage.class,
                         SnapshotMessage.class,
                         EpochMessage.class,
                         PeerHello.class,
                         Question.class,
-                        ProofFrames.Reply.class)
+                        ProofFrames.Reply.class,
+                        Class.forName("io.concordat.engine.internal.replica.SharedHeartbeat"))
                 .forEach(this::records);
         Arrays.stream(Bundle.class.getDeclaredClasses())
                 .filter(type -> type.getSimpleName().equals("Fields"))
