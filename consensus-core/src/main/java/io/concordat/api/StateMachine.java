@@ -144,8 +144,9 @@ public interface StateMachine {
     default void settled(long index, long clusterNanos) {}
 
     /**
-     * Metrics by name, such as how many locks are held. Nodes export them. Called about once a
-     * second; must be cheap and change nothing. They may differ between replicas. At most 1,000 are exported.
+     * Metrics by name, such as how many locks are held. Nodes export them. Called about once a second, and less
+     * often in an idle group; must be cheap and change nothing. They may differ between replicas. At most 1,000 are
+     * exported.
      */
     default SortedMap<String, Long> metrics() {
         return Collections.emptySortedMap();

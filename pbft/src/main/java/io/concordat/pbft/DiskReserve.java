@@ -10,9 +10,9 @@ import io.concordat.pbft.PbftMessage.PrePrepare;
 /**
  * What a replica still takes while free space is below {@code disk.reserve}.
  *
- * <p>It neither proposes nor waits for writes, so backups with room replace such a primary. Reads pass through the log
- * too, so it continues to vote on a small part of the reserve. After that it drops all batches until space is freed.
- * That is safe, because the network may drop them too.
+ * <p>It neither proposes nor waits for writes, so backups with room replace such a primary. Some reads pass through the
+ * log too, so it continues to vote on a small part of the reserve. After that it drops all batches until space is
+ * freed. That is safe, because the network may drop them too.
  */
 final class DiskReserve {
     private static final long FROM_RESERVE_BYTES = 16 << 20;
