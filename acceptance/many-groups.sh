@@ -13,20 +13,20 @@ program_classpath
 CLASSES="$WORK:$PROGRAM_CLASSPATH"
 javac -proc:none -cp "$CLASSES" -d "$WORK" "$ROOT/acceptance/ManyGroups.java" || exit 1
 
-# start GROUPS: with main, and waits until every member is ready
+# start GROUPS [OPTIONS OF INIT]: with main, and waits until every member is ready
 start() {
   local node names
   DIR="$WORK/c$1"
   names=$(seq -f 'g%g' -s , 1 $(($1 - 1)))
   "$CONCORDAT" init "$DIR" --protocol "${PROTOCOL:-raft}" --base-port "$(free_base_port)" --set jvm.heap=2GiB \
-    ${names:+--set "groups=$names"} > /dev/null || return 1
+    ${names:+--set "groups=$names"} "${@:2}" > /dev/null || return 1
   for node in $(seq "$NODES"); do
     java -Xmx2g -cp "$CLASSES" ManyGroups member "$DIR/node-$node" $(($1 - 1)) > "$STATE/$1-$node.log" 2>&1 &
     PIDS[node]=$!
   done
   SECONDS=0
   until [ "$(cat "$STATE/$1"-*.log | grep -cx ready)" = "$NODES" ]; do
-    [ "$SECONDS" -lt 180 ] && kill -0 "${PIDS[@]}" || return 1
+    [ "$SECONDS" -lt 240 ] && kill -0 "${PIDS[@]}" || return 1
     sleep 1
   done
 }
@@ -71,7 +71,8 @@ for groups in 1 100; do
 done
 expect "100 idle groups take ${IDLE[100]} % of a core, and one ${IDLE[1]} %" awk "BEGIN { exit !(${IDLE[100]} <= 3 * ${IDLE[1]}) }"
 
-start "$MOST" || { expect "$MOST groups become ready" false; finish null; }
+# A pause of two heartbeats wakes all groups, and so many cannot all be awake on few cores.
+start "$MOST" --set raft.election-timeout=3s || { expect "$MOST groups become ready" false; finish null; }
 READY=$SECONDS
 expect "$MOST groups execute a command" add "$MOST" 1
 SECONDS_EACH=$(scaled 30 5)

@@ -10,6 +10,9 @@ final class ElectionTurn {
     private static final long FIRST_NANOS = 5_000_000_000L;
     private static final long LONGEST_NANOS = 64 * FIRST_NANOS;
 
+    /** A group that is still awake by then has work. */
+    private static final long UNTIL_SLEEP_NANOS = 6 * FIRST_NANOS;
+
     private final ElectionTurns turns;
     private final Runnable granted;
     private boolean asked;
@@ -35,7 +38,7 @@ final class ElectionTurn {
     boolean permits(long now, Protocol.Status status) {
         boolean seeks = status.leader() == 0
                 && (status.role() == Protocol.Role.FOLLOWER || status.role() == Protocol.Role.CANDIDATE);
-        if (held ? now - heldSince >= length : !seeks) {
+        if (held ? now - heldSince >= (seeks ? length : Math.max(length, UNTIL_SLEEP_NANOS)) : !seeks) {
             length = seeks ? Math.min(2 * length, LONGEST_NANOS) : FIRST_NANOS;
             release();
         }

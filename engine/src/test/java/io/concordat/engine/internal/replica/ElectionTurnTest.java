@@ -33,12 +33,12 @@ class ElectionTurnTest {
 
     @Test
     void aTurnPassesOnWhenItsReplicaSleeps() {
-        assertThat(ticks(0, 1, 2)).isTrue();
+        assertThat(ticks(0, 20, 2)).isTrue();
         assertThat(granted).isEmpty();
         replicas.get(0).release();
         assertThat(granted).containsExactly(FIRST_WAITING);
-        assertThat(ticks(FIRST_WAITING, 3, 0)).isTrue();
-        assertThat(ticks(FIRST_WAITING + 1, 3, 0)).isFalse();
+        assertThat(ticks(FIRST_WAITING, 21, 0)).isTrue();
+        assertThat(ticks(FIRST_WAITING + 1, 21, 0)).isFalse();
     }
 
     @Test
