@@ -17,6 +17,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
@@ -39,6 +41,12 @@ public final class RocksDbStore implements DurableStore, Closeable {
 
     private static final String SUMMARY = "SUMMARY";
 
+    /** Marks the directory as a store, and is locked while it is open. */
+    private static final String MARK = "CONCORDAT-STORE";
+
+    /** Closing a second channel to the locked file would release the lock of this process. */
+    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+
     static {
         RocksDB.loadLibrary();
     }
@@ -50,28 +58,60 @@ public final class RocksDbStore implements DurableStore, Closeable {
     // The log of the group replaces the write-ahead log. Options are never closed: a transfer may outlast the store.
     private static final WriteOptions UNLOGGED = new WriteOptions().setDisableWAL(true);
 
+    private final Path directory;
     private final Path working;
     private final Path checkpoints;
     private final Path scratch;
     private final FileChannel lock;
     private Database database;
+    private boolean usedByNode;
 
-    /** Empty until the node reverts it to a checkpoint. */
-    public RocksDbStore(Path directory) throws IOException {
+    /** Empty until the node reverts it to a checkpoint. {@code place} is new, empty or such a store. */
+    public RocksDbStore(Path place) throws IOException {
+        this.directory = Files.createDirectories(place).toRealPath();
         this.working = directory.resolve("working");
-        this.checkpoints = Files.createDirectories(directory.resolve("checkpoints"));
+        this.checkpoints = directory.resolve("checkpoints");
         this.scratch = directory.resolve("scratch");
-        this.lock = FileChannel.open(directory.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (lock.tryLock() == null) {
-            lock.close();
-            throw new IOException("another process uses " + directory);
+        if (!Files.exists(directory.resolve(MARK))
+                && !list(directory).stream().allMatch(file -> file.endsWith("lost+found"))) {
+            throw new IOException(directory + " holds other files and is no store: choose an empty directory");
         }
+        if (!OPEN.add(directory)) {
+            throw new IOException(directory + " is open already: open it once, before the node starts");
+        }
+        FileChannel mark = null;
+        try {
+            mark = FileChannel.open(directory.resolve(MARK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (mark.tryLock() == null) {
+                throw new IOException("another process uses " + directory);
+            }
+            this.database = prepare();
+            this.lock = mark;
+        } catch (IOException | RuntimeException e) {
+            if (mark != null) {
+                mark.close();
+            }
+            OPEN.remove(directory);
+            throw e;
+        }
+    }
+
+    private Database prepare() throws IOException {
         sync(directory);
-        sync(directory.toAbsolutePath().getParent());
+        Files.createDirectories(checkpoints);
+        sync(directory);
+        sync(directory.resolve(".."));
         deleteTree(scratch);
         Files.createDirectory(scratch);
         deleteTree(working);
-        this.database = new Database(working);
+        return new Database(working);
+    }
+
+    /** Without a node there are no checkpoints, and the next start would lose the data. */
+    private void requireNode() {
+        if (!usedByNode) {
+            throw new IllegalStateException("no node uses this store: return it from StateMachine.durableStore()");
+        }
     }
 
     public synchronized Optional<Bytes> get(Bytes key) {
@@ -94,6 +134,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
         if (key.length() > MAX_BYTES || value.length() > MAX_BYTES) {
             throw new IllegalArgumentException("a key or value has at most " + MAX_BYTES + " bytes");
         }
+        requireNode();
         get(key).ifPresent(old -> database.uncount(key, old));
         database.add(key, value);
     }
@@ -104,6 +145,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
 
     @Override
     public synchronized Summary summary() {
+        usedByNode = true;
         return database.summary();
     }
 
@@ -124,6 +166,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
         if (!lock.isOpen()) {
             throw new IOException("the store of " + working + " is closed");
         }
+        usedByNode = true;
         database.close();
         deleteTree(working);
         Files.createDirectory(working);
@@ -201,7 +244,10 @@ public final class RocksDbStore implements DurableStore, Closeable {
     @Override
     public synchronized void close() throws IOException {
         database.close();
-        lock.close();
+        if (lock.isOpen()) {
+            lock.close();
+            OPEN.remove(directory);
+        }
     }
 
     /** Table files never change. */

@@ -19,6 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,9 @@ class RocksDbStoreTest {
     private RocksDbStore open(String name) {
         try {
             stores.add(new RocksDbStore(home.resolve(name)));
-            return stores.get(stores.size() - 1);
+            RocksDbStore store = stores.get(stores.size() - 1);
+            assertThat(store.summary().bytes()).isZero();
+            return store;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -83,6 +86,29 @@ class RocksDbStoreTest {
             assertThat(each.summary()).isEqualTo(saved);
         }
         assertThat(store.checkpoints()).isEmpty();
+    }
+
+    @Test
+    void aDirectoryWithOtherFilesIsRefusedAndLeftAsItIs() throws IOException {
+        Path thesis = Files.createDirectories(home.resolve("working")).resolve("thesis.txt");
+        Files.writeString(thesis, "years of work");
+        assertThatThrownBy(() -> new RocksDbStore(home)).hasMessageContaining("is no store");
+        assertThat(thesis).hasContent("years of work");
+    }
+
+    @Test
+    void aStoreThatIsOpenCannotBeOpenedAgain() throws IOException {
+        RocksDbStore first = open("one");
+        assertThatThrownBy(() -> new RocksDbStore(home.resolve("one"))).hasMessageContaining("is open already");
+        first.close();
+        assertThat(open("one").checkpoints()).isEmpty();
+    }
+
+    @Test
+    void aStoreThatNoNodeUsesRefusesWrites() throws IOException {
+        try (RocksDbStore store = new RocksDbStore(home.resolve("one"))) {
+            assertThatThrownBy(() -> store.put(A, A)).hasMessageContaining("durableStore()");
+        }
     }
 
     @Test

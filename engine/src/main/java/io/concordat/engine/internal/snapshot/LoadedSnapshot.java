@@ -266,7 +266,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                 throw StorageException.failed(
                         "the log begins after " + log.boundary().index()
                                 + " and no snapshot that leads there is whole (" + reason
-                                + "): restore a copy, or wipe this node so that its peers fill it again",
+                                + "): correct that or, if a majority has the data, wipe this node so that its peers fill it again",
                         null);
             }
             if (loaded == null) {

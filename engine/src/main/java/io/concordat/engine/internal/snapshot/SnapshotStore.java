@@ -127,7 +127,8 @@ public final class SnapshotStore {
             throw new DamagedSnapshotException(
                     manifest.file(),
                     "snapshot " + manifest.index(),
-                    "the durable store lacks the checkpoint " + name + ", so it was emptied or replaced");
+                    "the durable store lacks the checkpoint " + name
+                            + ": check the path of the store, or whether it was emptied");
         }
     }
 

@@ -174,7 +174,7 @@ class DurableMachineTest {
     void aDeletedStoreIsNamed() throws IOException {
         Manifest manifest = snapshot();
         store.saved.clear();
-        assertThatThrownBy(() -> restart(manifest)).hasMessageContaining("it was emptied or replaced");
+        assertThatThrownBy(() -> restart(manifest)).hasMessageContaining("check the path of the store");
     }
 
     @Test
