@@ -72,6 +72,13 @@ class InitTest {
     }
 
     @Test
+    void withTlsAndWithoutSignaturesItSaysWhatIsGivenUp() {
+        Ran ran = Ran.concordat("init", home.resolve("c").toString(), "--set", "signatures=false")
+                .exits(0);
+        assertThat(ran.err()).contains("does not prove which client").doesNotContain("INSECURE");
+    }
+
+    @Test
     void insecurityIsSaidLoudlyAndSettingsGoToTheirFiles() throws IOException {
         Path dir = home.resolve("c");
         Ran ran = Ran.concordat(

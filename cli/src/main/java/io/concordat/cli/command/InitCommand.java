@@ -66,8 +66,10 @@ public final class InitCommand extends ResultCommand {
             settings.put("groups", String.join(",", groups));
         }
         ClusterFile made = new ClusterInit(directory, chosen, count, hosts, basePort, settings, insecure).write();
-        if (!made.tls() || !made.signatures()) {
+        if (!made.tls()) {
             Output.say("WARNING: this cluster is INSECURE. Anyone who reaches its ports can read, write and forge.");
+        } else if (!made.signatures()) {
+            Output.say("WARNING: without signatures, the log does not prove which client has sent a command.");
         }
         String advice = GroupSize.advice(made.protocol(), count);
         if (!advice.isEmpty()) {
