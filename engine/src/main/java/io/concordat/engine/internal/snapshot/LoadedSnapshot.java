@@ -266,7 +266,8 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
                 throw StorageException.failed(
                         "the log begins after " + log.boundary().index()
                                 + " and no snapshot that leads there is whole (" + reason
-                                + "): correct that or, if a majority has the data, wipe this node so that its peers fill it again",
+                                + "): correct that or, if a majority has the data,"
+                                + " wipe this node so that its peers fill it again",
                         null);
             }
             if (loaded == null) {
