@@ -502,7 +502,7 @@
         <test.groups>nightly | seeds</test.groups>
         <test.nightly>true</test.nightly>
         <test.jvm.speed />
-        <test.sizes>-Dconcordat.fuzz=1000000 -Dconcordat.schedules=1000000 -Dconcordat.limiter.seconds=30 -Dconcordat.limiter.seeds=400 -Dexamples.seeds=50</test.sizes>
+        <test.sizes>-Dconcordat.fuzz=1000000 -Dconcordat.schedules=1000000 -Dconcordat.limiter.seconds=30 -Dconcordat.limiter.seeds=400 -Dconcordat.jepsen.short.seconds=70 -Dexamples.seeds=50</test.sizes>
         <test.excluded.groups />
       </properties>
     </profile>
