@@ -11,14 +11,11 @@ import org.jspecify.annotations.Nullable;
  * The keyed state as a state machine gets it.
  *
  * @param takesWrite asked before each write: false to skip it. It throws to refuse the write
- * @param lock the same for all scopes. A call may use several threads, as a parallel stream does
  */
-record GuardedState(KeyedState state, BooleanSupplier takesWrite, Object lock) implements KeyedState {
+record GuardedState(KeyedState state, BooleanSupplier takesWrite) implements KeyedState {
     @Override
     public @Nullable Bytes get(Bytes key) {
-        synchronized (lock) {
-            return state.get(key);
-        }
+        return state.get(key);
     }
 
     @Override
@@ -39,9 +36,7 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, Object lock) i
     @Override
     public void put(Bytes key, Bytes value) {
         if (takesWrite.getAsBoolean()) {
-            synchronized (lock) {
-                state.put(key, value);
-            }
+            state.put(key, value);
         }
     }
 
@@ -50,20 +45,16 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, Object lock) i
         if (!takesWrite.getAsBoolean()) {
             return false;
         }
-        synchronized (lock) {
-            return state.remove(key);
-        }
+        return state.remove(key);
     }
 
     @Override
     public View freeze() {
-        synchronized (lock) {
-            return state.freeze();
-        }
+        return state.freeze();
     }
 
     @Override
     public KeyedState scoped(Bytes prefix) {
-        return new GuardedState(state.scoped(prefix), takesWrite, lock);
+        return new GuardedState(state.scoped(prefix), takesWrite);
     }
 }

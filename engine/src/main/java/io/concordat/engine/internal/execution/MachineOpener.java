@@ -85,7 +85,7 @@ final class MachineOpener {
     private void call(StateMachine machine, FrozenState before) {
         try {
             calls.writing("open", () -> {
-                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite, state));
+                machine.open(new GuardedState(state.scoped(SCOPE), this::takesWrite));
                 return true;
             });
         } catch (MachineFailure e) {

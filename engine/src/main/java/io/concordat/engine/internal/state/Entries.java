@@ -61,6 +61,13 @@ final class Entries {
         return Bytes.wrap(((Apart) entry).value);
     }
 
+    /** Of key and value together. */
+    static long length(Object entry) {
+        return entry instanceof byte[] packed
+                ? packed.length - 1
+                : (long) ((Apart) entry).key.length + ((Apart) entry).value.length;
+    }
+
     /** Orders the key of {@code entry} against {@code key}. */
     static int compare(Object entry, Bytes key) {
         if (entry instanceof byte[] packed) {

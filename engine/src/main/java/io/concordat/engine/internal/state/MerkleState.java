@@ -9,20 +9,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The group's keyed state under a Merkle root. Confined to one thread; frozen views may go anywhere. */
+/**
+ * The group's keyed state under a Merkle root. One thread executes commands on it. It is synchronized because a call
+ * may use several threads, as a parallel stream does, and a read from a machine's own thread must do no harm.
+ */
 @SuppressWarnings("ReferenceEquality") // a write that changes nothing returns the same state
 public final class MerkleState implements KeyedState {
+    /** The state without the writes in {@link #buffer}. */
     private FrozenState current;
-    private FrozenState marked;
-
+    /** Null while nothing was written to a tree, and for buckets, which take each write at once. */
+    private @Nullable WriteBuffer buffer;
+    /** Null while the mark is that of the buffer. */
+    private @Nullable FrozenState marked;
     /** The state when writing last ended. */
     private FrozenState settled;
-
-    /** The keys that were written to a tree since then, and how often one was added or removed. */
+    /** The keys that have entered the tree since then, and how often a buffer has changed its shape. */
     private List<Bytes> written = new ArrayList<>();
 
-    private long resized;
+    private long reshapes;
+
     private boolean writable = true;
+    private long bytes;
     private long overwritten;
 
     /** Empty, in the form that every log begins with. */
@@ -35,10 +42,11 @@ public final class MerkleState implements KeyedState {
         current = view;
         marked = view;
         settled = view;
+        bytes = view.heapBytes();
     }
 
     /** Changes to the form of engine revision 3, unless it has that. Takes a pass over all entries. */
-    public void becomeTree() {
+    public synchronized void becomeTree() {
         if (current instanceof BucketState) {
             current = TreeState.of(current);
             marked = current;
@@ -47,54 +55,74 @@ public final class MerkleState implements KeyedState {
     }
 
     @Override
-    public @Nullable Bytes get(Bytes key) {
-        return current.get(key);
+    public synchronized @Nullable Bytes get(Bytes key) {
+        return buffer == null ? current.get(key) : buffer.get(key);
     }
 
     @Override
     public void put(Bytes key, Bytes value) {
-        replace(key, current.with(key, value), (long) FrozenState.ENTRY_OVERHEAD + key.length() + value.length());
+        write(key, value, (long) FrozenState.ENTRY_OVERHEAD + key.length() + value.length());
     }
 
     @Override
     public boolean remove(Bytes key) {
-        return replace(key, current.without(key), 0);
+        return write(key, null, 0);
     }
 
-    private boolean replace(Bytes key, FrozenState next, long added) {
+    private synchronized boolean write(Bytes key, @Nullable Bytes value, long added) {
         if (!writable) {
             throw new IllegalStateException("state was written outside a command: a query must not change it");
         }
-        if (next == current) {
-            return false;
+        long before = bytes;
+        boolean changed;
+        if (current instanceof TreeState tree) {
+            buffer = buffer == null ? new WriteBuffer(tree) : buffer;
+            changed = buffer.set(key, value);
+        } else {
+            FrozenState next = value == null ? current.without(key) : current.with(key, value);
+            changed = next != current;
+            current = next;
         }
-        if (current instanceof TreeState before && next instanceof TreeState after) {
-            written.add(key);
-            resized += Math.abs(after.count() - before.count());
-        }
-        overwritten += added - (next.heapBytes() - current.heapBytes());
-        current = next;
-        return true;
+        measure();
+        overwritten += changed ? added - (bytes - before) : 0;
+        return changed;
     }
 
     @Override
     public void scan(Bytes prefix, Bytes from, Visitor visitor) {
-        current.scan(prefix, from, visitor);
+        freeze().scan(prefix, from, visitor);
     }
 
     @Override
     public void scan(KeyRange range, Visitor visitor) {
-        current.scan(range, visitor);
+        freeze().scan(range, visitor);
     }
 
     @Override
     public long count(KeyRange range) {
-        return current.count(range);
+        return freeze().count(range);
     }
 
     @Override
-    public FrozenState freeze() {
+    public synchronized FrozenState freeze() {
+        WriteBuffer writes = buffer;
+        if (writes != null) {
+            buffer = null;
+            writes.forEachKey(written::add);
+            current = treeOf(writes);
+            if (marked == null && writes.changedSinceMark()) {
+                writes.undo();
+                marked = treeOf(writes);
+            } else if (marked == null) {
+                marked = current;
+            }
+        }
         return current;
+    }
+
+    private TreeState treeOf(WriteBuffer writes) {
+        reshapes += writes.reshapes() ? 1 : 0;
+        return writes.toTree();
     }
 
     @Override
@@ -104,46 +132,60 @@ public final class MerkleState implements KeyedState {
 
     /** Memory that all entries are estimated to take: a function of the content. */
     public long bytes() {
-        return current.heapBytes();
+        return bytes;
     }
 
-    /** A checksum of the content, kept up to date by each write. It finds accidents; only the root is a proof. */
+    private void measure() {
+        bytes = buffer == null ? current.heapBytes() : buffer.heapBytes();
+    }
+
+    /** A checksum of the content, kept up to date by the writes. It finds accidents; only the root is a proof. */
     public int fingerprint() {
-        return current.fingerprint();
+        return freeze().fingerprint();
     }
 
     /** Memory of the entries that were replaced or removed since the last call. Frozen views may still hold them. */
-    public long takeOverwrittenBytes() {
+    public synchronized long takeOverwrittenBytes() {
         long taken = overwritten;
         overwritten = 0;
         return taken;
     }
 
     /** Sets the point to which {@link #undo} goes back. */
-    public void mark() {
-        marked = current;
+    public synchronized void mark() {
+        marked = buffer == null ? current : null;
+        if (buffer != null) {
+            buffer.mark();
+        }
     }
 
     /** Takes back all changes since the last {@link #mark}. */
-    public void undo() {
-        current = marked;
+    public synchronized void undo() {
+        if (marked != null) {
+            current = marked;
+            buffer = null;
+        } else if (buffer != null) {
+            buffer.undo();
+        }
+        measure();
     }
 
     /** Whether a write has changed something since the last {@link #mark}. */
-    public boolean changedSinceMark() {
-        return current != marked;
+    public synchronized boolean changedSinceMark() {
+        return (marked != null && current != marked) || (buffer != null && buffer.changedSinceMark());
     }
 
     /** Goes back to a view that was frozen since writing began; returns whether anything was written after it. */
-    public boolean revertTo(FrozenState earlier) {
-        boolean changed = current != earlier;
+    public synchronized boolean revertTo(FrozenState earlier) {
+        boolean changed = freeze() != earlier;
         current = earlier;
+        measure();
         return changed;
     }
 
     /** Rehashes what has changed since the last root, of this state or of a frozen view of it. */
     public Hash root() {
-        return current.root();
+        return freeze().root();
     }
 
     /**
@@ -152,17 +194,20 @@ public final class MerkleState implements KeyedState {
      * <p>When writing ends, a tree gets the shape that follows from the net changes alone. Machines may write equal
      * values in an order that differs between replicas, as a parallel stream does, and the root must not show that.
      */
-    public void writable(boolean allowed) {
+    public synchronized void writable(boolean allowed) {
         writable = allowed;
+        mark();
         if (!allowed) {
-            if (resized > 1 && current instanceof TreeState now && settled instanceof TreeState before) {
-                written.sort(null);
-                current = now.rewrittenFrom(before, written);
+            FrozenState now = freeze();
+            if (reshapes > 1 && settled instanceof TreeState before) {
+                WriteBuffer net = new WriteBuffer(before);
+                written.forEach(key -> net.set(key, now.get(key)));
+                current = net.toTree();
+                marked = current;
             }
             written = new ArrayList<>();
-            resized = 0;
+            reshapes = 0;
             settled = current;
         }
-        marked = current;
     }
 }

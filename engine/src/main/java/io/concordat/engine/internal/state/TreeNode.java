@@ -15,6 +15,11 @@ final class TreeNode {
     /** A node that a removal leaves narrower is joined with its neighbour. */
     private static final int MIN_WIDTH = 5;
 
+    /** A path has four bits for the position at each level, from this bit down. So paths are ordered as keys are. */
+    private static final int TOP_OF_PATH = 56;
+
+    static final long NO_PATH = -1;
+
     static final TreeNode EMPTY = leaf(new Object[0]);
 
     /** See {@link Entries}. In a branch: the first entry below each child. */
@@ -75,6 +80,62 @@ final class TreeNode {
         }
         int position = at.floor(key);
         return at.holds(position, key) ? at.entries[position] : null;
+    }
+
+    /** For the top of a tree: where the entry of {@code key} is, or {@link #NO_PATH}. */
+    long pathTo(Bytes key) {
+        TreeNode at = this;
+        long path = 0;
+        int shift = TOP_OF_PATH;
+        while (at.children != null) {
+            int position = Math.max(0, at.floor(key));
+            path |= (long) position << shift;
+            shift -= 4;
+            at = at.children[position];
+        }
+        int position = at.floor(key);
+        return at.holds(position, key) ? path | ((long) position << shift) : NO_PATH;
+    }
+
+    /** For the top of a tree: the entry at a path. */
+    Object at(long path) {
+        TreeNode at = this;
+        int depth = 0;
+        while (at.children != null) {
+            at = at.children[position(path, depth++)];
+        }
+        return at.entries[position(path, depth)];
+    }
+
+    private static int position(long path, int depth) {
+        return (int) (path >>> (TOP_OF_PATH - 4 * depth)) & (MAX_WIDTH - 1);
+    }
+
+    /** This node, which is at {@code depth}, with other entries of the same keys at a range of rising paths. */
+    TreeNode replaced(long[] paths, Object[] others, int from, int to, int depth) {
+        if (children == null) {
+            Object[] now = entries.clone();
+            for (int i = from; i < to; i++) {
+                now[position(paths[i], depth)] = others[i];
+            }
+            return leaf(now);
+        }
+        Object[] firsts = entries;
+        TreeNode[] below = children.clone();
+        int next = from;
+        while (next < to) {
+            int first = next;
+            int position = position(paths[first], depth);
+            while (next < to && position(paths[next], depth) == position) {
+                next++;
+            }
+            below[position] = children[position].replaced(paths, others, first, next, depth + 1);
+            if (below[position].entries[0] != entries[position]) {
+                firsts = firsts == entries ? entries.clone() : firsts;
+                firsts[position] = below[position].entries[0];
+            }
+        }
+        return new TreeNode(firsts, below, count);
     }
 
     /** The position of the first entry whose key is not below {@code key}; the width if there is none. */

@@ -21,8 +21,8 @@ import java.util.Objects;
 public final class TreeRecords {
     public static final int HEADER = 9;
 
-    /** A tree of this height holds more than any heap. */
-    private static final int MAX_HEIGHT = 32;
+    /** A tree of this height holds more than any heap. The paths of {@link TreeNode} have room for one more level. */
+    private static final int MAX_HEIGHT = 14;
 
     /** A check holds no larger entry in memory. */
     private static final int HELD = 1 << 20;

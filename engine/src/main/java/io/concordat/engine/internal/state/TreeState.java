@@ -3,7 +3,6 @@ package io.concordat.engine.internal.state;
 import io.concordat.api.KeyRange;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The state as one ordered tree with a hash in each node. Its root depends on the content and on the shape. */
@@ -16,9 +15,6 @@ public final class TreeState extends FrozenState {
     private final long payload;
 
     private final int fingerprint;
-
-    /** A write follows a read of its key. Threads may race for this: any entry of this tree is right here. */
-    private @Nullable Object lastFound;
 
     TreeState(TreeNode top, long payload, int fingerprint) {
         this.top = top;
@@ -38,11 +34,7 @@ public final class TreeState extends FrozenState {
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        Object entry = lastFound;
-        if (entry == null || Entries.compare(entry, key) != 0) {
-            entry = top.find(key);
-            lastFound = entry;
-        }
+        Object entry = top.find(key);
         return entry == null ? null : Entries.value(entry);
     }
 
@@ -93,41 +85,17 @@ public final class TreeState extends FrozenState {
 
     @Override
     TreeState with(Bytes key, Bytes value) {
-        Bytes old = get(key);
-        if (value.equals(old)) {
-            return this;
-        }
-        return new TreeState(
-                top.set(key, Entries.of(key, value)),
-                payload + value.length() + (old == null ? key.length() : -old.length()),
-                fingerprint + checksum(key, value) - (old == null ? 0 : checksum(key, old)));
+        return written(key, value);
     }
 
     @Override
     TreeState without(Bytes key) {
-        Bytes old = get(key);
-        return old == null
-                ? this
-                : new TreeState(
-                        top.set(key, null), payload - key.length() - old.length(), fingerprint - checksum(key, old));
+        return written(key, null);
     }
 
-    /**
-     * This content in the shape that {@code before} gets when the differences are written to it in the order of their
-     * keys.
-     *
-     * @param written in order; has at least all keys that differ
-     */
-    TreeState rewrittenFrom(TreeState before, List<Bytes> written) {
-        TreeNode shaped = before.top;
-        Bytes last = null;
-        for (Bytes key : written) {
-            if (!key.equals(last)) {
-                shaped = shaped.set(key, top.find(key));
-            }
-            last = key;
-        }
-        return new TreeState(shaped, payload, fingerprint);
+    private TreeState written(Bytes key, @Nullable Bytes value) {
+        WriteBuffer one = new WriteBuffer(this);
+        return one.set(key, value) ? one.toTree() : this;
     }
 
     /** Its methods return whether the scan continues. A bound is null in the subtrees that it does not cut. */

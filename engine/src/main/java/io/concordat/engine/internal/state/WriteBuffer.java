@@ -1,0 +1,201 @@
+package io.concordat.engine.internal.state;
+
+import io.concordat.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes to a tree that are not in it yet. Together they copy each node once, and their net effect is applied in the
+ * order of the keys, so the shape does not depend on the order in which they were made. Confined to one thread.
+ */
+@SuppressWarnings("ReferenceEquality") // an entry that is the stored one was not written
+final class WriteBuffer {
+    private final TreeState base;
+    /** Of the keys that the tree has, by their paths, which compare faster than keys and have the same order. */
+    private final TreeMap<Long, Write> stored = new TreeMap<>();
+
+    private final TreeMap<Bytes, Write> absent = new TreeMap<>();
+    private final List<Write> sinceMark = new ArrayList<>();
+    /** A write follows a read of its key. */
+    private @Nullable Write lastStored;
+
+    private boolean changedBeforeMark;
+    private long heapBytes;
+    private long heapBytesAtMark;
+
+    /** One key. Entries are null while it is absent. */
+    private static final class Write {
+        final long path;
+        final @Nullable Object original;
+
+        @Nullable
+        Object entry;
+
+        @Nullable
+        Object atMark;
+
+        Bytes key = Bytes.EMPTY;
+        boolean listed;
+        boolean changedSinceMark;
+
+        Write(long path, @Nullable Object original) {
+            this.path = path;
+            this.original = original;
+            this.entry = original;
+        }
+    }
+
+    WriteBuffer(TreeState base) {
+        this.base = base;
+        this.heapBytes = base.heapBytes();
+        this.heapBytesAtMark = heapBytes;
+    }
+
+    @Nullable
+    Bytes get(Bytes key) {
+        Object entry = find(key).entry;
+        return entry == null ? null : Entries.value(entry);
+    }
+
+    private Write find(Bytes key) {
+        Write last = lastStored;
+        if (last != null && last.original != null && Entries.compare(last.original, key) == 0) {
+            return last;
+        }
+        long path = base.top.pathTo(key);
+        Write known = path == TreeNode.NO_PATH ? absent.get(key) : stored.get(path);
+        if (path == TreeNode.NO_PATH) {
+            return known == null ? new Write(path, null) : known;
+        }
+        Write found = known == null ? new Write(path, base.top.at(path)) : known;
+        lastStored = found;
+        return found;
+    }
+
+    /** Null removes the key. Returns whether anything has changed. */
+    boolean set(Bytes key, @Nullable Bytes value) {
+        Write write = find(key);
+        Object old = write.entry;
+        if (old == null ? value == null : Entries.value(old).equals(value)) {
+            return false;
+        }
+        Object entry = value == null ? null : Entries.of(key, value);
+        if (!write.listed) {
+            write.listed = true;
+            write.key = Entries.key(Objects.requireNonNull(entry == null ? old : entry));
+            if (write.original == null) {
+                absent.put(write.key, write);
+            } else {
+                stored.put(write.path, write);
+            }
+        }
+        if (!write.changedSinceMark) {
+            write.changedSinceMark = true;
+            write.atMark = old;
+            sinceMark.add(write);
+        }
+        write.entry = entry;
+        heapBytes += heapBytes(entry) - heapBytes(old);
+        return true;
+    }
+
+    private static long heapBytes(@Nullable Object entry) {
+        return entry == null ? 0 : FrozenState.ENTRY_OVERHEAD + Entries.length(entry);
+    }
+
+    /** As {@link FrozenState#heapBytes}, with the writes. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Whether there is a write that was not undone. */
+    boolean changed() {
+        return changedBeforeMark || changedSinceMark();
+    }
+
+    boolean changedSinceMark() {
+        return !sinceMark.isEmpty();
+    }
+
+    void mark() {
+        changedBeforeMark = changed();
+        heapBytesAtMark = heapBytes;
+        for (Write write : sinceMark) {
+            write.changedSinceMark = false;
+            write.atMark = null;
+        }
+        sinceMark.clear();
+    }
+
+    /** Takes back the writes since the last {@link #mark}. */
+    void undo() {
+        boolean changed = changedBeforeMark;
+        sinceMark.forEach(write -> write.entry = write.atMark);
+        heapBytes = heapBytesAtMark;
+        mark();
+        changedBeforeMark = changed;
+    }
+
+    /** Visits at least the keys whose entries differ from the tree's. */
+    void forEachKey(Consumer<Bytes> visitor) {
+        stored.values().forEach(write -> visitor.accept(write.key));
+        absent.keySet().forEach(visitor);
+    }
+
+    /** Whether a key is added or removed. Other writes leave the shape as it is. */
+    boolean reshapes() {
+        for (Write write : stored.values()) {
+            if (write.entry == null) {
+                return true;
+            }
+        }
+        for (Write write : absent.values()) {
+            if (write.entry != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The tree with the writes; the same object unless {@link #changed}. */
+    TreeState toTree() {
+        if (!changed()) {
+            return base;
+        }
+        long[] paths = new long[stored.size()];
+        Object[] entries = new Object[paths.length];
+        int replaced = 0;
+        List<Write> reshaping = new ArrayList<>();
+        int fingerprint = base.fingerprint();
+        for (Write write : stored.values()) {
+            fingerprint += checksum(write.entry) - checksum(write.original);
+            if (write.entry == null) {
+                reshaping.add(write);
+            } else if (write.entry != write.original) {
+                paths[replaced] = write.path;
+                entries[replaced++] = write.entry;
+            }
+        }
+        for (Write write : absent.values()) {
+            if (write.entry != null) {
+                fingerprint += checksum(write.entry);
+                reshaping.add(write);
+            }
+        }
+        reshaping.sort(Comparator.comparing(write -> write.key));
+        TreeNode top = replaced == 0 ? base.top : base.top.replaced(paths, entries, 0, replaced, 0);
+        for (Write write : reshaping) {
+            top = top.set(write.key, write.entry);
+        }
+        return new TreeState(top, heapBytes - top.count * FrozenState.ENTRY_OVERHEAD, fingerprint);
+    }
+
+    private static int checksum(@Nullable Object entry) {
+        return entry == null ? 0 : FrozenState.checksum(Entries.key(entry), Entries.value(entry));
+    }
+}

@@ -1,0 +1,126 @@
+package io.concordat.engine.internal.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.KeyRange;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** The writes of a batch wait in a buffer. Neither readers nor the root can tell when it is emptied. */
+class BufferedWritesTest {
+    private static final int KEYS = 700;
+    /** Of the roots after each batch of {@link #history}. Stored logs must give the same ones. */
+    private static final String ROOTS = "020cec6e4253471647e3a42709db505b542ccf18164c05dbc46dd37d8ae65211";
+
+    private static Bytes key(int number) {
+        return new ByteWriter(4).u32(number).toBytes();
+    }
+
+    private static Map<Bytes, Bytes> content(FrozenState state) {
+        Map<Bytes, Bytes> all = new TreeMap<>();
+        state.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> all.put(key, value) == null);
+        return all;
+    }
+
+    /** Commands of a few writes, of which some fail. {@code freezesOneIn}: 0 for never. */
+    private static String history(MerkleState state, int freezesOneIn) {
+        Random random = new Random(5);
+        Random reads = new Random(freezesOneIn);
+        FrozenState expected = BucketState.EMPTY;
+        Hash roots = Hash.ZERO;
+        for (int batch = 0; batch < 400; batch++) {
+            state.writable(true);
+            for (int command = random.nextInt(batch % 3 == 0 ? 3 : 30); command > 0; command--) {
+                state.mark();
+                FrozenState before = expected;
+                for (int write = random.nextInt(5); write > 0; write--) {
+                    Bytes key = key(random.nextInt(random.nextBoolean() ? 8 : KEYS));
+                    if (random.nextInt(10) < (batch < 250 ? 2 : 8)) {
+                        assertThat(state.remove(key)).isEqualTo(expected.get(key) != null);
+                        expected = expected.without(key);
+                    } else {
+                        Bytes value = Bytes.wrap(new byte[random.nextInt(4) * 100]);
+                        state.put(key, value);
+                        expected = expected.with(key, value);
+                    }
+                    assertThat(state.get(key)).isEqualTo(expected.get(key));
+                    if (freezesOneIn > 0 && reads.nextInt(freezesOneIn) == 0) {
+                        assertThat(state.freeze().fingerprint()).isEqualTo(expected.fingerprint());
+                    }
+                }
+                assertThat(state.changedSinceMark()).isEqualTo(!expected.equals(before));
+                if (random.nextInt(4) == 0) {
+                    state.undo();
+                    expected = before;
+                    assertThat(state.changedSinceMark()).isFalse();
+                }
+                assertThat(state.bytes()).isEqualTo(expected.heapBytes());
+            }
+            state.writable(false);
+            assertThat(content(state.freeze())).isEqualTo(content(expected));
+            assertThat(state.fingerprint()).isEqualTo(expected.fingerprint());
+            roots = Hash.of(roots.bytes(), state.root().bytes());
+        }
+        return roots.toHex();
+    }
+
+    @Test
+    void theRootsAreTheSameHoweverOftenTheStateIsFrozenWithinABatch() {
+        for (int oneIn : new int[] {0, 1, 3, 40}) {
+            assertThat(history(new MerkleState(TreeState.EMPTY), oneIn)).isEqualTo(ROOTS);
+        }
+    }
+
+    @Test
+    void aThreadThatReadsDuringBatchesChangesNoRoot() {
+        MerkleState state = new MerkleState(TreeState.EMPTY);
+        AtomicBoolean over = new AtomicBoolean();
+        CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
+            for (int i = 0; !over.get(); i++) {
+                state.get(key(i % KEYS));
+                assertThat(state.count(KeyRange.prefix(Bytes.EMPTY))).isLessThanOrEqualTo(KEYS);
+                Thread.yield();
+            }
+        });
+        try {
+            assertThat(history(state, 0)).isEqualTo(ROOTS);
+        } finally {
+            over.set(true);
+        }
+        reader.join();
+    }
+
+    @Test
+    void aWriteThatWasUndoneLeavesNothingToRevert() {
+        MerkleState state = new MerkleState(TreeState.EMPTY.with(key(1), key(1)));
+        FrozenState before = state.freeze();
+        state.put(key(1), key(1));
+        state.mark();
+        state.put(key(2), key(2));
+        state.undo();
+        assertThat(state.revertTo(before)).isFalse();
+        state.put(key(1), key(3));
+        assertThat(state.revertTo(before)).isTrue();
+        assertThat(state.get(key(1))).isEqualTo(key(1));
+    }
+
+    @Test
+    void anArrayThatIsUsedAgainAfterAWriteChangesNoEntry() {
+        MerkleState state = new MerkleState(TreeState.EMPTY);
+        byte[] reused = new byte[1];
+        for (int round = 0; round < 2; round++) {
+            for (reused[0] = 0; reused[0] < 3; reused[0]++) {
+                state.put(Bytes.wrap(reused), Bytes.wrap(reused));
+            }
+        }
+        assertThat(content(state.freeze())).hasSize(3).allSatisfy((key, value) -> assertThat(value)
+                .isEqualTo(key));
+    }
+}
