@@ -35,6 +35,21 @@ class CountersTest {
     }
 
     @Test
+    void onlyAListCountsAsSlow() {
+        Counters plain = new Counters(16);
+        Bytes name = Bytes.utf8("x");
+        for (Bytes payload : List.of(Bytes.EMPTY, Bytes.wrap(new byte[256]))) {
+            assertThat(plain.isFast(CounterMessages.encode(new CounterCommand.Add(name, 1), payload)))
+                    .isTrue();
+        }
+        assertThat(plain.isFast(CounterMessages.encodeGet(name))).isTrue();
+        for (Bytes after : List.of(Bytes.EMPTY, Bytes.utf8("four"))) {
+            assertThat(plain.isFast(CounterMessages.encode(new CounterList.Request(name, after))))
+                    .isFalse();
+        }
+    }
+
+    @Test
     void aCounterNeverUsedHoldsZero() {
         assertThat(counters.get("x").join()).isEqualTo(new Value(0));
         assertThat(counters.add("x", 5).join()).isEqualTo(new Value(5));

@@ -5,6 +5,7 @@ import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -93,7 +94,19 @@ public final class Counters implements StateMachine {
     /** One look-up and one write in a tree; a list reads many entries. */
     @Override
     public boolean isFast(Bytes request) {
-        return !CounterMessages.isList(request);
+        if (!CounterMessages.isList(request)) {
+            return true;
+        }
+        // An add begins with the same byte. Only in a list does a second string fill the rest.
+        try {
+            ByteReader in = new ByteReader(request);
+            in.u8();
+            in.sized(nameBytes);
+            int length = in.u32();
+            return length != in.remaining();
+        } catch (MalformedException e) {
+            return true;
+        }
     }
 
     private CounterReply execute(CounterCommand command, long now) {
