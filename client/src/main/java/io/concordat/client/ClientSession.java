@@ -132,7 +132,11 @@ public final class ClientSession {
         }
         PendingCommand pending = new PendingCommand(command, client.deadline(timeout));
         if (submissions.push(pending) && !delivery.isHere()) {
-            client.loop.execute(this::pump);
+            if (delivery.sendsHere()) {
+                client.loop.executeHereWhenIdle(this::pump);
+            } else {
+                client.loop.execute(this::pump);
+            }
         }
         return pending;
     }
@@ -371,7 +375,11 @@ public final class ClientSession {
                     sent.connection() == from && sent.covers(results.first()) ? sent.restSoon(client.now()) : sent);
             missingSince = null;
             succeeded(from, newest);
-            delivery.deliver(decided);
+            if (window.isEmpty()) {
+                delivery.deliverLast(decided);
+            } else {
+                delivery.deliver(decided);
+            }
             return;
         }
         for (InFlight sent : inFlight) {

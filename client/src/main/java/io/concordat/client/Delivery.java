@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Completes the futures of one reply frame in one task. Commands that the callbacks submit in the meantime are held
  * back and become one bundle. When a callback blocks, further tasks complete the rest. Confined to the loop, except
- * {@link #isHere}.
+ * {@link #isHere} and {@link #sendsHere}.
  */
 final class Delivery {
     /** The longest time for which a callback holds back other commands and results. */
@@ -29,6 +29,8 @@ final class Delivery {
     private final AtomicInteger underWay = new AtomicInteger();
     /** The thread that runs callbacks now. It sends their commands at the end, so they need not wake the loop. */
     private volatile @Nullable Thread deliverer;
+
+    private volatile @Nullable Thread sendsNext;
 
     private boolean ticking;
 
@@ -69,6 +71,35 @@ final class Delivery {
         underWay.incrementAndGet();
         tickLater();
         run.addTasks(1);
+    }
+
+    /**
+     * For a session that has nothing else outstanding. Its next command has no others to wait for, so nothing is held
+     * back, and no timer wakes the loop.
+     */
+    void deliverLast(List<PendingCommand> decided) {
+        if (decided.size() != 1 || isUnderWay()) {
+            deliver(decided);
+            return;
+        }
+        PendingCommand only = decided.get(0);
+        callbacks.execute(() -> {
+            sendsNext = Thread.currentThread();
+            try {
+                only.notifyCaller();
+            } finally {
+                sendsNext = null;
+            }
+        });
+    }
+
+    /** Whether the current thread runs the callback of {@link #deliverLast}, and asks for the first time. */
+    boolean sendsHere() {
+        boolean here = Thread.currentThread() == sendsNext;
+        if (here) {
+            sendsNext = null;
+        }
+        return here;
     }
 
     private void tickLater() {

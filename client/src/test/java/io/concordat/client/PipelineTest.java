@@ -55,6 +55,20 @@ class PipelineTest {
     }
 
     @Test
+    void theCallbackOfTheOnlyCommandSendsTheNextAtOnce() {
+        ClientSession session = world.openSession();
+        CompletableFuture<Integer> arrivedInCallback = submit(session, "first").thenApply(first -> {
+            submit(session, "second");
+            world.runtime.run(Duration.ofMillis(1));
+            return nodes.arrived.size();
+        });
+        world.settle();
+        nodes.execute(nodes.next());
+        world.settle();
+        assertThat(arrivedInCallback).isCompletedWithValue(1);
+    }
+
+    @Test
     void commandsAreHeldBackUntilAllCallbacksHaveRun() {
         ClientSession session = world.openSession();
         for (int i = 0; i < 5; i++) {

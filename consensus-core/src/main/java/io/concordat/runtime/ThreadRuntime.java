@@ -242,6 +242,12 @@ public final class ThreadRuntime implements HostRuntime {
             Pending timer = new Pending(clock.monotonicNanos() + Math.max(0, delayNanos), task);
             if (Thread.currentThread() == thread) {
                 add(timer);
+            } else if (runsCurrentThread()) {
+                add(timer);
+                // The thread sleeps until the earliest timer, so a later one need not wake it.
+                if (asleep && timers.peek() == timer) {
+                    LockSupport.unpark(thread);
+                }
             } else {
                 execute(() -> add(timer));
             }
