@@ -2,29 +2,52 @@ package io.concordat.engine.internal.replica;
 
 /**
  * When a leader proposes a batch that is not full. Each batch costs every member messages, signatures and a sync, so
- * while two are undecided, the commands of independent clients wait and share the next one. With only one, the two
- * bundles that a session has in flight would wait for each other. A batch with more bundles than that shows that many
- * clients send, so the next one waits for its decision. On a slow link no command waits longer than {@link
- * #LONGEST_WAIT_NANOS}. Confined to the loop.
+ * while two are undecided, commands wait and share the next one. With only one, the two bundles that a session has in
+ * flight would wait for each other.
+ *
+ * <p>A batch of several sessions shows a crowd. The next one waits for its decision, and then for as many bundles as it
+ * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took.
+ *
+ * <p>On a slow link no command waits longer than {@link #LONGEST_WAIT_NANOS}. Confined to the loop.
  */
 final class BatchPace {
     static final long LONGEST_WAIT_NANOS = 20_000_000;
 
-    private static final int BUNDLES_OF_ONE_SESSION = 2;
+    /** The bundles of the newest batch; 0 if it has at most one session. */
+    private int crowd;
+    /** How many waiting bundles end the wait; 0 until a crowd's batch is decided. */
+    private int expected;
 
-    private boolean crowded;
     private long newest;
     private long beforeNewest;
     private long proposedAt;
+    private long longestWait;
 
-    /** Whether a batch may be proposed now; the entries up to {@code decided} are committed. */
-    boolean allows(long now, long decided) {
-        return (crowded ? newest : beforeNewest) <= decided || now - proposedAt >= LONGEST_WAIT_NANOS;
+    /** Whether the {@code waiting} bundles may be proposed now; the entries up to {@code decided} are committed. */
+    boolean allows(long now, long decided, int waiting) {
+        if (now - proposedAt >= longestWait) {
+            return true;
+        }
+        if (crowd == 0) {
+            return beforeNewest <= decided;
+        }
+        if (expected == 0 && newest <= decided) {
+            expected = waiting + crowd;
+            longestWait = Math.min(longestWait, 2 * (now - proposedAt));
+        }
+        return expected != 0 && (waiting >= expected || now - proposedAt >= longestWait);
     }
 
-    void proposed(long now, int bundles) {
-        crowded = bundles > BUNDLES_OF_ONE_SESSION;
+    /** How long the wait for a crowd's next bundles may still last; 0 if there is none. No event marks its end. */
+    long lingers(long now) {
+        return expected == 0 ? 0 : Math.max(0, longestWait - (now - proposedAt));
+    }
+
+    void proposed(long now, int bundles, boolean severalSessions) {
+        crowd = severalSessions ? bundles : 0;
+        expected = 0;
         proposedAt = now;
+        longestWait = LONGEST_WAIT_NANOS;
     }
 
     void accepted(long index) {
@@ -34,6 +57,7 @@ final class BatchPace {
 
     /** The proposals may be lost. */
     void leaderChanged() {
+        longestWait = 0;
         newest = 0;
         beforeNewest = 0;
     }

@@ -8,11 +8,13 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
+import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
@@ -41,6 +43,7 @@ final class Batcher {
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private final BatchPace pace = new BatchPace();
+    private Loop.@Nullable Timer wakeUp;
     private long lastProposal;
     private boolean refusesWrites;
     private Effect.Intake intake = Effect.Intake.OPEN;
@@ -107,13 +110,15 @@ final class Batcher {
             boolean room = full
                     ? progress.unsyncedProposals() < MAX_UNSYNCED
                     : progress.unsyncedProposals() < UNSYNCED
-                            && pace.allows(now, progress.handed().index());
+                            && pace.allows(now, progress.handed().index(), queue.size());
             List<Entry> batch = room ? nextBatch() : List.of();
             if (batch.isEmpty() && !due) {
+                wakeAfter(queue.size() == 0 ? 0 : pace.lingers(now));
                 return;
             }
             long id = ++lastProposal;
-            pace.proposed(now, batch.size());
+            pace.proposed(now, batch.size(), hasSeveralSessions(batch));
+            wakeAfter(0);
             if (!batch.isEmpty()) {
                 proposed.put(id, batch);
             }
@@ -125,6 +130,25 @@ final class Batcher {
             long wallMillis = context.clock().wallMillis();
             progress.proposed(replica.step(new Event.Proposed(id, wallMillis, bundles)));
         }
+    }
+
+    /** Calls {@link #next} after a delay, unless such a call is pending; 0 takes it back. */
+    private void wakeAfter(long nanos) {
+        if (nanos == 0 && wakeUp != null) {
+            wakeUp.cancel();
+            wakeUp = null;
+        } else if (nanos > 0 && wakeUp == null) {
+            wakeUp = replica.loop.schedule(nanos, () -> replica.post(() -> wakeUp = null));
+        }
+    }
+
+    private static boolean hasSeveralSessions(List<Entry> batch) {
+        for (int i = 1; i < batch.size(); i++) {
+            if (!batch.get(i).bundle().session().equals(batch.get(0).bundle().session())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private List<Entry> nextBatch() {

@@ -58,6 +58,10 @@ final class FairQueue {
         keys.waits(key);
     }
 
+    int size() {
+        return size;
+    }
+
     long bytes() {
         return bytes;
     }
