@@ -44,6 +44,8 @@ public final class StoreLink {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(7);
     private static final long TICK_MILLIS = 50;
     private static final long SPREAD_MILLIS = 2;
+    /** In a series of writes the next one spreads the commit, unless it takes longer than this. */
+    private static final long SERIES_MILLIS = 20;
     /** Room in a bundle for the name of the service and the fields of a part. */
     private static final int PART_OVERHEAD = 1_024;
 
@@ -66,6 +68,7 @@ public final class StoreLink {
     private volatile @Nullable Rules storedRules;
     private volatile boolean byzantine;
     private volatile int partBytes;
+    private volatile long lastWritten = System.nanoTime();
 
     /** {@code loop}: one thread for timers and short tasks. */
     public StoreLink(Backend backend, AppliedViews views, ScheduledExecutorService loop) {
@@ -216,7 +219,7 @@ public final class StoreLink {
         int most = partBytes;
         CompletableFuture<Outcome> sent = encoded.length() <= most ? writes.submit(encoded) : upload(encoded, most);
         writing.incrementAndGet();
-        return sent.whenComplete((outcome, thrown) -> written()).thenApply(this::reply);
+        return sent.thenApply(this::reply).whenComplete((reply, thrown) -> written());
     }
 
     private CompletableFuture<Outcome> upload(Bytes command, int most) {
@@ -237,14 +240,24 @@ public final class StoreLink {
 
     /** Otherwise watchers at followers would get the last write of a series only with the next heartbeat. */
     private void written() {
-        if (writing.decrementAndGet() == 0 && !byzantine && spreadScheduled.compareAndSet(false, true)) {
-            Runnable spread = () -> {
-                spreadScheduled.set(false);
-                if (writing.get() == 0) {
-                    spreadCommit();
-                }
-            };
-            Future<?> unused = loop.schedule(spread, SPREAD_MILLIS, TimeUnit.MILLISECONDS);
+        if (writing.decrementAndGet() != 0 || byzantine) {
+            return;
+        }
+        long now = System.nanoTime();
+        boolean series = TimeUnit.NANOSECONDS.toMillis(now - lastWritten) < 2 * SERIES_MILLIS;
+        lastWritten = now;
+        if (spreadScheduled.compareAndSet(false, true)) {
+            Future<?> unused =
+                    loop.schedule(this::spreadLastWrite, series ? SERIES_MILLIS : SPREAD_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void spreadLastWrite() {
+        spreadScheduled.set(false);
+        // A leader has applied its write long before the others. A later entry has told them of it.
+        long spread = answeredIndex.get() + (availability.status().leader() == node ? 1 : 0);
+        if (writing.get() == 0 && !views.hasReached(spread)) {
+            spreadCommit();
         }
     }
 

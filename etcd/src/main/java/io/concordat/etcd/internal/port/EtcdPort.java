@@ -32,6 +32,7 @@ public final class EtcdPort implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = Requests.MAX_BYTES + (512 << 10);
 
     private static final int MAX_CALLS_PER_CONNECTION = 16_384;
+    private static final int WINDOW_BYTES = 1 << 20;
     private static final long CLOSE_SECONDS = 5;
 
     private final Connections connections = new Connections();
@@ -56,6 +57,8 @@ public final class EtcdPort implements AutoCloseable {
                 .withOption(ChannelOption.SO_REUSEADDR, true)
                 .withOption(ChannelOption.SO_BACKLOG, 1_024)
                 .directExecutor()
+                // A fixed window, because the search for the best one costs pings.
+                .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
                 // etcd's clients ping every few seconds, also without a call.
