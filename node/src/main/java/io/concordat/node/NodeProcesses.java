@@ -328,6 +328,8 @@ public final class NodeProcesses {
                     // Each thread that writes a long array to a file keeps a buffer as long, unless this is limited.
                     "-Djdk.nio.maxCachedBufferSize=262144",
                     "-XX:ReservedCodeCacheSize=96m",
+                    // The events of Netty's allocator would load the flight recorder at each start.
+                    "-Dio.netty.jfr.enabled=false",
                     // Many small collections rather than few long ones.
                     "-XX:MaxGCPauseMillis=30",
                     // The search for unused classes stopped all threads for up to 100 ms; nodes load few classes.
