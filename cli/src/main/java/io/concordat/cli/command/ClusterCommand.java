@@ -37,6 +37,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -125,7 +126,7 @@ public final class ClusterCommand {
             try (ClusterConnection connection = ClusterConnection.open(first, history, identity, group.name())) {
                 requireEqualSettings(processes, connection.client());
                 awaitQuery(connection.client(), timeout);
-                processes.members().forEach(node -> awaitJoined(connection.client(), node, timeout));
+                processes.members().forEach(node -> awaitJoined(processes, connection.client(), node, timeout));
             } catch (CommandFailed e) {
                 if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
                     throw e;
@@ -169,19 +170,11 @@ public final class ClusterCommand {
     }
 
     /** A learner follows no leader, and may need long to catch up. */
-    private static void awaitJoined(ClusterClient client, int node, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (client.nodes().contains(node)) {
-            StatusReply status = ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout);
-            // A PBFT replica that has left its view alone names no leader, but follows the others.
-            if (status.getLeader() != 0 || (status.getReadyKnown() && status.getConditionsCount() == 0)) {
-                return;
-            }
-            if (System.nanoTime() > deadline) {
-                throw new CommandFailed(
-                        ErrorCode.NOT_READY, "node " + node + " runs, but follows no leader; see its node.log", "");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+    private static void awaitJoined(NodeProcesses processes, ClusterClient client, int node, Duration timeout) {
+        if (client.nodes().contains(node)) {
+            Supplier<StatusReply> status =
+                    () -> ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout);
+            new JoinWait(node, status, () -> processes.inUse(node)).await(timeout);
         }
     }
 
