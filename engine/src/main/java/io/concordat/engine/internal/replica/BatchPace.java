@@ -38,9 +38,13 @@ final class BatchPace {
         return expected != 0 && (waiting >= expected || now - proposedAt >= longestWait);
     }
 
-    /** How long the wait for a crowd's next bundles may still last; 0 if there is none. No event marks its end. */
+    /**
+     * How long the wait may still last, if it needs a timer; otherwise 0. A decision or a tick comes within half of the
+     * longest wait, so on a fast link the wait for a decision costs no timer.
+     */
     long lingers(long now) {
-        return expected == 0 ? 0 : Math.max(0, longestWait - (now - proposedAt));
+        long waited = now - proposedAt;
+        return expected == 0 && waited < LONGEST_WAIT_NANOS / 2 ? 0 : Math.max(0, longestWait - waited);
     }
 
     void proposed(long now, int bundles, boolean severalSessions) {

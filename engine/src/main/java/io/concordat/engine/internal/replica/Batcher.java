@@ -103,8 +103,10 @@ final class Batcher {
         }
     }
 
-    private void propose(long now) {
-        boolean due = deadlines.due(protocol.proposableTime(now));
+    private void propose(long lastStep) {
+        boolean due = deadlines.due(protocol.proposableTime(lastStep));
+        // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
+        long now = context.clock().monotonicNanos();
         while (leads() && intake.taken() && protocol.proposable()) {
             boolean full = queue.bytes() >= batchBytes;
             boolean room = full
