@@ -234,7 +234,8 @@ final class Applier {
             listener.applied(machine().appliedIndex(), machine().knownDeadline(), entries.subList(0, executed));
         });
         if (mayRunInline && few(entries)) {
-            runInlineIf(() -> entries.stream().allMatch(e -> machine().isFast(e.batch())), all);
+            runInlineIf(
+                    () -> entries.stream().allMatch(e -> machine().isFast(e.batch())) && waitingReadsAreFast(), all);
         } else {
             loop.execute(all);
         }
@@ -248,6 +249,22 @@ final class Applier {
             }
         }
         return count <= FEW && entries.size() <= FEW;
+    }
+
+    /** The thread that executes a batch also answers the queries that wait for it. */
+    private boolean waitingReadsAreFast() {
+        int count = 0;
+        for (List<PendingReads.Read> queries : reads.values()) {
+            count += queries.size();
+            if (count > FEW || !areFast(queries)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean areFast(List<PendingReads.Read> queries) {
+        return queries.stream().allMatch(q -> machine().isFast(q.query()));
     }
 
     /** Runs {@code task} on this thread when the loop is idle and the machine, asked on the loop, is quick about it. */
@@ -318,7 +335,7 @@ final class Applier {
             }
         });
         if (mayRunInline && queries.size() <= FEW) {
-            runInlineIf(() -> queries.stream().allMatch(q -> machine().isFast(q.query())), all);
+            runInlineIf(() -> areFast(queries), all);
         } else {
             loop.execute(all);
         }

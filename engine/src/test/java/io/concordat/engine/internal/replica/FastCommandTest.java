@@ -19,11 +19,13 @@ import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.InMemoryDisk;
 import io.concordat.engine.internal.epoch.FixedEpoch;
+import io.concordat.engine.internal.replica.PendingBundles.Arrival;
 import io.concordat.engine.internal.replica.PendingBundles.Routes;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
+import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -33,6 +35,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where commands are executed: on the committing thread when that is quick, else on a loop of their own. */
 class FastCommandTest {
@@ -134,6 +138,24 @@ class FastCommandTest {
         java.util.Arrays.fill(many, "fast");
         commit(ContractNode.commands(ContractNode.CLIENT, 1, many));
         assertThat(applier.applied()).isLessThan(index);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fast, 16, 16", "fast, 17, 0", "long, 1, 0"})
+    void queriesThatWaitForAFastCommandAreAnsweredAtOnceOnlyIfTheyAreFewAndFast(String query, int count, int atOnce) {
+        opened();
+        FakeClient client = new FakeClient(ContractNode.CLIENT);
+        Backpressure.ClientShare share =
+                new Backpressure(Limits.DEFAULTS, new Budget(1_000), new GroupCounters()).enter(client.clientKey());
+        for (int id = 1; id <= count; id++) {
+            applier.read(
+                    index + 1, List.of(new PendingReads.Read(client, id, Bytes.utf8(query), Arrival.NEVER, share)));
+        }
+        loop.runAll();
+        commit(ContractNode.commands(ContractNode.CLIENT, 1, "fast"));
+        assertThat(client.answers()).hasSize(atOnce);
+        loop.runAll();
+        assertThat(client.answers()).hasSize(count);
     }
 
     @Test
