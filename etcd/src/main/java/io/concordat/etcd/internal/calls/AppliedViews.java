@@ -51,11 +51,6 @@ public final class AppliedViews {
         return view;
     }
 
-    boolean hasReached(long index) {
-        StoreView view = newest;
-        return view != null && view.index() >= index;
-    }
-
     /** A view that contains the batch {@code index}. If it is not there yet, {@code executor} completes the result. */
     CompletableFuture<StoreView> reaching(long index, Executor executor) {
         synchronized (this) {

@@ -254,9 +254,8 @@ public final class StoreLink {
 
     private void spreadLastWrite() {
         spreadScheduled.set(false);
-        // A leader has applied its write long before the others. A later entry has told them of it.
-        long spread = answeredIndex.get() + (availability.status().leader() == node ? 1 : 0);
-        if (writing.get() == 0 && !views.hasReached(spread)) {
+        // Also if a later entry is applied here: it may have left the leader before this write was committed.
+        if (writing.get() == 0) {
             spreadCommit();
         }
     }

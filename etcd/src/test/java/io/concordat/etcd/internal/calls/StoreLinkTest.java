@@ -1,0 +1,87 @@
+package io.concordat.etcd.internal.calls;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Group;
+import io.concordat.api.GroupStatus;
+import io.concordat.api.Node;
+import io.concordat.api.Outcome;
+import io.concordat.api.ServiceFront;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Protobuf;
+import io.concordat.config.Limits;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.wire.Store.Rules;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
+import io.concordat.services.ServiceLink;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The read after a write, which makes the leader send its commit index to all followers. */
+class StoreLinkTest {
+    private static final int SELF = 1;
+    private static final long WRITTEN = 7;
+
+    private final List<Runnable> timers = new ArrayList<>();
+    private final List<Bytes> queries = new ArrayList<>();
+    private final AppliedViews views = new AppliedViews();
+
+    /** A later entry may have left the leader before the write was committed, so it does not replace the read. */
+    @ParameterizedTest
+    @CsvSource({"1, 7", "1, 8", "2, 6", "2, 7"})
+    void theLastWriteIsFollowedByAReadWhateverThisNodeHasApplied(int leader, long applied) {
+        StoreLink link = link();
+        link.availability.markCaughtUp();
+        link.availability.update(new GroupStatus(leader == SELF ? "leader" : "follower", 1, leader, 0, 0), 0);
+        assertThat(link.write(StoreCommand.newBuilder())).isCompleted();
+
+        EtcdStore store = new EtcdStore().publishTo(views::publish);
+        store.open(new MerkleState());
+        store.settled(applied, 0);
+        timers.forEach(Runnable::run);
+        assertThat(queries).hasSize(1);
+    }
+
+    private StoreLink link() {
+        Node node = stub(Node.class, Map.of("id", SELF, "group", stub(Group.class, Map.of())));
+        ServiceFront.Context context = stub(
+                ServiceFront.Context.class,
+                Map.of(
+                        "node",
+                        node,
+                        "cluster",
+                        Bytes.wrap(new byte[16]),
+                        "protocol",
+                        "raft",
+                        "limits",
+                        Limits.DEFAULTS));
+        Outcome reply =
+                new Outcome.Reply(Protobuf.encode(StoreReply.newBuilder().setIndex(WRITTEN)));
+        ServiceLink group = ServiceLink.of(command -> completedFuture(reply), query -> {
+            queries.add(query);
+            return new CompletableFuture<>();
+        });
+        Backend backend = new Backend(context, any -> group, null, Rules::getDefaultInstance, List::of);
+        return new StoreLink(backend, views, stub(ScheduledExecutorService.class, Map.of()));
+    }
+
+    /** Answers by the name of the method, or with null. Scheduled tasks go to {@link #timers}. */
+    private <T> T stub(Class<T> type, Map<String, Object> answers) {
+        return type.cast(Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("schedule")) {
+                        timers.add((Runnable) arguments[0]);
+                    }
+                    return answers.get(method.getName());
+                }));
+    }
+}
