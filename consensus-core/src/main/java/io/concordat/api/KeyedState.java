@@ -13,7 +13,7 @@ public interface KeyedState extends View {
     /** Returns whether the key existed. */
     boolean remove(Bytes key);
 
-    /** An immutable view of the present state, in O(1). */
+    /** An immutable view of the present state. It copies nothing, but completes the earlier writes of the batch. */
     View freeze();
 
     /** A view of the keys with this prefix. The prefix is added and removed automatically. */

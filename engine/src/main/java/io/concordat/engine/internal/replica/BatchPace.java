@@ -8,7 +8,7 @@ package io.concordat.engine.internal.replica;
  * <p>A batch of several sessions shows a crowd. The next one waits for its decision, and then for as many bundles as it
  * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took.
  *
- * <p>On a slow link no command waits longer than {@link #LONGEST_WAIT_NANOS}. Confined to the loop.
+ * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. Confined to the loop.
  */
 final class BatchPace {
     static final long LONGEST_WAIT_NANOS = 20_000_000;

@@ -19,8 +19,11 @@ public final class MerkleState implements KeyedState {
     private FrozenState current;
     /** Null while nothing was written to a tree, and for buckets, which take each write at once. */
     private @Nullable WriteBuffer buffer;
-    /** Null while the mark is that of the buffer. */
-    private @Nullable FrozenState marked;
+    /** The state at the mark, without the writes that {@link #markedBuffer} had then. */
+    private FrozenState marked;
+
+    private @Nullable WriteBuffer markedBuffer;
+    private boolean changedSinceMark;
     /** The state when writing last ended. */
     private FrozenState settled;
     /** The keys that have entered the tree since then, and how often a buffer has changed its shape. */
@@ -84,6 +87,7 @@ public final class MerkleState implements KeyedState {
             current = next;
         }
         measure();
+        changedSinceMark |= changed;
         overwritten += changed ? added - (bytes - before) : 0;
         return changed;
     }
@@ -107,22 +111,17 @@ public final class MerkleState implements KeyedState {
     public synchronized FrozenState freeze() {
         WriteBuffer writes = buffer;
         if (writes != null) {
-            buffer = null;
+            // Nothing is dropped before the tree is whole: a caller may catch an Error and continue.
             writes.forEachKey(written::add);
-            current = treeOf(writes);
-            if (marked == null && writes.changedSinceMark()) {
-                writes.undo();
-                marked = treeOf(writes);
-            } else if (marked == null) {
+            reshapes += writes.reshapes() ? 1 : 0;
+            current = writes.toTree();
+            buffer = null;
+            if (!changedSinceMark) {
                 marked = current;
+                markedBuffer = null;
             }
         }
         return current;
-    }
-
-    private TreeState treeOf(WriteBuffer writes) {
-        reshapes += writes.reshapes() ? 1 : 0;
-        return writes.toTree();
     }
 
     @Override
@@ -153,32 +152,37 @@ public final class MerkleState implements KeyedState {
 
     /** Sets the point to which {@link #undo} goes back. */
     public synchronized void mark() {
-        marked = buffer == null ? current : null;
-        if (buffer != null) {
+        if (buffer != null && buffer.changed()) {
             buffer.mark();
+        } else {
+            buffer = null;
         }
+        marked = current;
+        markedBuffer = buffer;
+        changedSinceMark = false;
     }
 
     /** Takes back all changes since the last {@link #mark}. */
     public synchronized void undo() {
-        if (marked != null) {
-            current = marked;
-            buffer = null;
-        } else if (buffer != null) {
+        current = marked;
+        buffer = markedBuffer;
+        if (buffer != null) {
             buffer.undo();
         }
+        changedSinceMark = false;
         measure();
     }
 
     /** Whether a write has changed something since the last {@link #mark}. */
     public synchronized boolean changedSinceMark() {
-        return (marked != null && current != marked) || (buffer != null && buffer.changedSinceMark());
+        return changedSinceMark;
     }
 
     /** Goes back to a view that was frozen since writing began; returns whether anything was written after it. */
     public synchronized boolean revertTo(FrozenState earlier) {
         boolean changed = freeze() != earlier;
         current = earlier;
+        changedSinceMark = markedBuffer != null || earlier != marked;
         measure();
         return changed;
     }

@@ -21,7 +21,7 @@ import java.util.Objects;
 public final class TreeRecords {
     public static final int HEADER = 9;
 
-    /** A tree of this height holds more than any heap. The paths of {@link TreeNode} have room for one more level. */
+    /** A tree of this height holds more than any heap. Its levels fill a path of {@link TreeNode}. */
     private static final int MAX_HEIGHT = 14;
 
     /** A check holds no larger entry in memory. */

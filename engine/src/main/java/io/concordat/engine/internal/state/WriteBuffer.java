@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to a tree that are not in it yet. Together they copy each node once, and their net effect is applied in the
- * order of the keys, so the shape does not depend on the order in which they were made. Confined to one thread.
+ * Writes to a tree that are not in it yet. Those that replace values copy each node once together. The net effect is
+ * applied in the order of the keys, so the shape does not depend on the order of the writes. Not thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // an entry that is the stored one was not written
 final class WriteBuffer {
@@ -85,22 +85,24 @@ final class WriteBuffer {
             return false;
         }
         Object entry = value == null ? null : Entries.of(key, value);
+        long growth = heapBytes(entry) - heapBytes(old);
+        // Each flag is set after its step, which may end with an Error.
         if (!write.listed) {
-            write.listed = true;
             write.key = Entries.key(Objects.requireNonNull(entry == null ? old : entry));
             if (write.original == null) {
                 absent.put(write.key, write);
             } else {
                 stored.put(write.path, write);
             }
+            write.listed = true;
         }
         if (!write.changedSinceMark) {
-            write.changedSinceMark = true;
             write.atMark = old;
             sinceMark.add(write);
+            write.changedSinceMark = true;
         }
         write.entry = entry;
-        heapBytes += heapBytes(entry) - heapBytes(old);
+        heapBytes += growth;
         return true;
     }
 
@@ -115,11 +117,7 @@ final class WriteBuffer {
 
     /** Whether there is a write that was not undone. */
     boolean changed() {
-        return changedBeforeMark || changedSinceMark();
-    }
-
-    boolean changedSinceMark() {
-        return !sinceMark.isEmpty();
+        return changedBeforeMark || !sinceMark.isEmpty();
     }
 
     void mark() {

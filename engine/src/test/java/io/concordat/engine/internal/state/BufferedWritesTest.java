@@ -97,6 +97,28 @@ class BufferedWritesTest {
         reader.join();
     }
 
+    /** Repeats {@code call} with a little more stack each time, until it has enough. */
+    private static void withLeastStack(Runnable call) {
+        try {
+            withLeastStack(call);
+        } catch (StackOverflowError e) {
+            call.run();
+        }
+    }
+
+    @Test
+    void anErrorInAScanLosesNoEarlierCommand() {
+        MerkleState state = new MerkleState(TreeState.EMPTY);
+        KeyRange all = KeyRange.all();
+        state.put(key(0), key(0));
+        assertThat(state.count(all)).isOne();
+        state.put(key(1), key(1));
+        state.mark();
+        withLeastStack(() -> state.count(all));
+        state.undo();
+        assertThat(state.get(key(1))).isEqualTo(key(1));
+    }
+
     @Test
     void aWriteThatWasUndoneLeavesNothingToRevert() {
         MerkleState state = new MerkleState(TreeState.EMPTY.with(key(1), key(1)));
