@@ -133,6 +133,7 @@ public final class ClientSession {
         PendingCommand pending = new PendingCommand(command, client.deadline(timeout));
         if (submissions.push(pending) && !delivery.isHere()) {
             if (delivery.sendsHere()) {
+                // The callback may hold locks of its own. No task of the loop runs a user's code, so none needs them.
                 client.loop.executeHereWhenIdle(this::pump);
             } else {
                 client.loop.execute(this::pump);

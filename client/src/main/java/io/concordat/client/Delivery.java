@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the futures of one reply frame in one task. Commands that the callbacks submit in the meantime are held
- * back and become one bundle. When a callback blocks, further tasks complete the rest. Confined to the loop, except
- * {@link #isHere} and {@link #sendsHere}.
+ * back and become one bundle, except in {@link #deliverLast}. When a callback blocks, further tasks complete the rest.
+ * Confined to the loop, except {@link #isHere} and {@link #sendsHere}.
  */
 final class Delivery {
     /** The longest time for which a callback holds back other commands and results. */
@@ -27,6 +27,8 @@ final class Delivery {
     private final Pump pump;
     private final List<Run> runs = new ArrayList<>();
     private final AtomicInteger underWay = new AtomicInteger();
+    /** Futures of {@link #deliverLast} that wait for a thread. */
+    private final AtomicInteger lastUntaken = new AtomicInteger();
     /** The thread that runs callbacks now. It sends their commands at the end, so they need not wake the loop. */
     private volatile @Nullable Thread deliverer;
 
@@ -58,7 +60,7 @@ final class Delivery {
 
     /** Whether each future has a thread that completes it, so that the loop's timers are no longer needed. */
     boolean isHandedOver() {
-        return runs.stream().allMatch(Run::allTaken);
+        return lastUntaken.get() == 0 && runs.stream().allMatch(Run::allTaken);
     }
 
     void deliver(List<PendingCommand> decided) {
@@ -83,7 +85,9 @@ final class Delivery {
             return;
         }
         PendingCommand only = decided.get(0);
+        lastUntaken.incrementAndGet();
         callbacks.execute(() -> {
+            lastUntaken.decrementAndGet();
             sendsNext = Thread.currentThread();
             try {
                 only.notifyCaller();
