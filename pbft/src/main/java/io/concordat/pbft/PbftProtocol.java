@@ -58,6 +58,7 @@ public final class PbftProtocol implements Protocol {
     private final SnapshotRequests snapshotRequests;
     private final LateVoteFilter lateVotes;
     private final StartGrace grace;
+    private final HashingGrace hashing;
     private final ReadBarrier reads;
     private final SortedMap<Integer, Long> incarnations = new TreeMap<>();
     private final Event.Visitor writable = new WhileWritable();
@@ -88,6 +89,7 @@ public final class PbftProtocol implements Protocol {
         this.executed = execution.executed();
         this.reads = new ReadBarrier(core, execution);
         this.lateVotes = new LateVoteFilter(core, execution);
+        this.hashing = new HashingGrace(core.config.requestNanos());
         this.grace =
                 new StartGrace(core, start.tail().index() > start.boundary().index() + 1 || start.snapshot() != null);
     }
@@ -254,10 +256,14 @@ public final class PbftProtocol implements Protocol {
             lateVotes.behind(behind);
             grace.tick(core.now(), behind);
             boolean excused = grace.excusedAt() > core.now() - changer.requestTimeout() / 2;
-            if (pace.tooSlow(execution.executed(), changer.requestTimeout()) && !behind && !excused) {
+            // Until the next checkpoint is stable, no primary can propose beyond the window.
+            boolean full = !core.slots.inWindow(execution.executed() + 1);
+            if (pace.tooSlow(execution.executed(), changer.requestTimeout(), full) && !behind && !excused) {
                 changer.suspectSlow();
             }
-            changer.tick(Math.max(grace.excusedAt(), core.reserve.waitingSince(requests.oldestSince())));
+            long since = core.reserve.waitingSince(requests.oldestSince());
+            since = hashing.tick(core.now(), full && checkpoints.lacksNextRoot(), since);
+            changer.tick(Math.max(grace.excusedAt(), since));
             agreement.proposeForwarded();
             transfer.tick();
             boolean snapshotWanted = snapshotRequests.any();

@@ -317,15 +317,16 @@ final class PendingRequests {
          * Called with every tick.
          *
          * @param requestTimeout of this view. All limits here grow with it
+         * @param windowFull whether the next slot is beyond the window, so that the primary cannot propose it
          */
-        boolean tooSlow(long executedNow, long requestTimeout) {
+        boolean tooSlow(long executedNow, long requestTimeout, boolean windowFull) {
             long now = core.now();
             if (last == Long.MIN_VALUE) {
                 last = now;
                 windowFrom = now;
             }
             long passed = Math.min(now - last, LONGEST_TICK);
-            boolean idleNow = executedNow == executed && accepted.isEmpty();
+            boolean idleNow = executedNow == executed && accepted.isEmpty() && !windowFull;
             last = now;
             executed = executedNow;
             if (!core.view.votes() || core.view.primary() == core.self) {

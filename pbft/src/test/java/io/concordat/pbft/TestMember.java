@@ -58,6 +58,8 @@ final class TestMember {
     Limits limits = Limits.DEFAULTS;
     /** Its state machine reports no progress. */
     boolean machineBlocked;
+    /** Null while roots are hashed at once. */
+    List<Runnable> unfinishedHashes;
     /** A restart loads no body that the log holds too. */
     boolean skipsLoggedBodies;
 
@@ -128,6 +130,11 @@ final class TestMember {
     }
 
     /** The process dies; what was not synced is gone. */
+    void finishHashes() {
+        unfinishedHashes.forEach(group::later);
+        unfinishedHashes = null;
+    }
+
     void crash() {
         down = true;
         unsynced.clear();
@@ -185,10 +192,15 @@ final class TestMember {
             }
         } else if (effect instanceof Effect.ReadRoot root) {
             // The state is what was executed: its root is the chain's.
-            group.later(() -> {
+            Runnable hash = () -> {
                 Hash reported = rotten ? TestSignatures.B : TestSnapshots.root(executed.get(root.index()));
                 step(new Event.RootRead(root.index(), reported, TestSnapshots.BYTES));
-            });
+            };
+            if (unfinishedHashes == null) {
+                group.later(hash);
+            } else {
+                unfinishedHashes.add(hash);
+            }
         } else if (effect instanceof Effect.ReadLog read) {
             List<LogEntry> entries =
                     List.copyOf(log.subMap(read.from(), read.to() + 1).values());

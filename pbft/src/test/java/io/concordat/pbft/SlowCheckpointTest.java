@@ -1,0 +1,41 @@
+package io.concordat.pbft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.protocol.Event;
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The window is used up, because all replicas still hash the state of a checkpoint. */
+class SlowCheckpointTest {
+    private final TestGroup group = new TestGroup(4);
+
+    @BeforeEach
+    void fillTheWindowAndAskForMore() {
+        group.all.forEach(member -> member.unfinishedHashes = new ArrayList<>());
+        for (int slot = 0; slot < 1_000 && group.member(1).protocol.proposable(); slot++) {
+            group.requests(1);
+        }
+        assertThat(group.member(1).protocol.proposable()).isFalse();
+        for (int backup = 2; backup <= 4; backup++) {
+            group.member(backup).step(new Event.BundlePending(TestMember.request(9_999)));
+        }
+    }
+
+    @Test
+    void thePrimaryStaysAndOrdersTheRequestWhenTheHashesAreReady() {
+        long before = group.member(2).protocol.status().commitIndex();
+        group.pass(8_000);
+        group.all.forEach(TestMember::finishHashes);
+        group.pass(3_000);
+        assertThat(group.all).allSatisfy(member -> assertThat(member.view()).isZero());
+        assertThat(group.member(2).protocol.status().commitIndex()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void theWaitIsNotExcusedForEver() {
+        group.pass(17_000);
+        assertThat(group.member(2).view()).isPositive();
+    }
+}
