@@ -327,6 +327,8 @@ public final class NodeProcesses {
                     "-XX:MaxDirectMemorySize=" + heapBytes / 2,
                     // Each thread that writes a long array to a file keeps a buffer as long, unless this is limited.
                     "-Djdk.nio.maxCachedBufferSize=262144",
+                    // G1 would spread short-lived objects over most of the heap, which then stays resident.
+                    "-XX:MaxNewSize=" + heapBytes / 4,
                     "-XX:ReservedCodeCacheSize=96m",
                     // The events of Netty's allocator would load the flight recorder at each start.
                     "-Dio.netty.jfr.enabled=false",
