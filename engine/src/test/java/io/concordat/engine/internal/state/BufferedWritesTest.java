@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** The writes of a batch wait in a buffer. Neither readers nor the root can tell when it is emptied. */
@@ -86,7 +87,7 @@ class BufferedWritesTest {
             for (int i = 0; !over.get(); i++) {
                 state.get(key(i % KEYS));
                 assertThat(state.count(KeyRange.prefix(Bytes.EMPTY))).isLessThanOrEqualTo(KEYS);
-                Thread.yield();
+                LockSupport.parkNanos(1_000);
             }
         });
         try {
@@ -98,6 +99,7 @@ class BufferedWritesTest {
     }
 
     /** Repeats {@code call} with a little more stack each time, until it has enough. */
+    @SuppressWarnings("InfiniteRecursion") // it ends with the stack
     private static void withLeastStack(Runnable call) {
         try {
             withLeastStack(call);
