@@ -4,7 +4,11 @@ import io.concordat.protocol.Protocol;
 
 /**
  * One replica's use of the {@link ElectionTurns}. It keeps its turn after the election until it sleeps, because its
- * heartbeats cost as much as the votes. A replica that a client asks for needs no turn. Confined to the loop.
+ * heartbeats cost as much as the votes. A replica that a client asks for needs no turn.
+ *
+ * <p>A PBFT replica always knows its primary, and has no timeout while it is idle. So an idle one needs a turn for all
+ * that it does between a start or a wake-up and its sleep: beats, and the change of a dead primary. Confined to the
+ * loop.
  */
 final class ElectionTurn {
     private static final long FIRST_NANOS = 5_000_000_000L;
@@ -13,10 +17,15 @@ final class ElectionTurn {
     /** A group that is still awake by then has work. */
     private static final long UNTIL_SLEEP_NANOS = 6 * FIRST_NANOS;
 
+    private static final long UNTIL_PBFT_SLEEPS_NANOS = 2 * FIRST_NANOS;
+
     private final ElectionTurns turns;
     private final Runnable granted;
     private boolean asked;
     private boolean held;
+    /** False for a replica that has used a whole turn without falling asleep. */
+    private boolean expectsSleep = true;
+
     private long heldSince;
     private volatile long demandedUntil = Long.MIN_VALUE; // a monotonic clock may be negative
 
@@ -34,8 +43,11 @@ final class ElectionTurn {
         demandedUntil = now + FIRST_NANOS;
     }
 
-    /** Whether the replica may tick. Otherwise it waits for its turn. */
-    boolean permits(long now, Protocol.Status status) {
+    /** Whether the replica may tick. Otherwise it waits for its turn. {@code idle}: it has no work. */
+    boolean permits(long now, Protocol.Status status, boolean idle) {
+        if (status.role() == Protocol.Role.PRIMARY || status.role() == Protocol.Role.BACKUP) {
+            return permitsUnderPbft(now, idle);
+        }
         boolean seeks = status.leader() == 0
                 && (status.role() == Protocol.Role.FOLLOWER || status.role() == Protocol.Role.CANDIDATE);
         if (held ? now - heldSince >= (seeks ? length : Math.max(length, UNTIL_SLEEP_NANOS)) : !seeks) {
@@ -48,6 +60,27 @@ final class ElectionTurn {
             heldSince = now;
         }
         return !seeks || held || now < demandedUntil;
+    }
+
+    private boolean permitsUnderPbft(long now, boolean idle) {
+        if (held && now - heldSince >= UNTIL_PBFT_SLEEPS_NANOS) {
+            expectsSleep = false;
+            release();
+        }
+        boolean needsTurn = idle && expectsSleep;
+        if (needsTurn && !held) {
+            asked = true;
+            held = turns.take(granted);
+            heldSince = now;
+        } else if (!held) {
+            release();
+        }
+        return !needsTurn || held;
+    }
+
+    void slept() {
+        expectsSleep = true;
+        release();
     }
 
     void release() {

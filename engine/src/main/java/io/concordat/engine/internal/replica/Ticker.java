@@ -31,6 +31,8 @@ final class Ticker {
     /** Not null while the next tick is a late one. */
     private Loop.@Nullable Timer resting;
 
+    private Loop.@Nullable Timer deadlineWatch;
+
     /** Starts nothing. {@code tick} is given the time at which it was due, and must lead to {@link #ticked}. */
     Ticker(GroupParts parts, Protocol protocol, Quiescence quiescence, LongConsumer tick) {
         this.parts = parts;
@@ -71,8 +73,9 @@ final class Ticker {
         deadline = clusterNanos;
     }
 
+    /** Also while it waits for its turn with nothing to do. */
     boolean asleep() {
-        return asleep;
+        return asleep || (waiting && rest() > 0);
     }
 
     void ticked(long now) {
@@ -91,7 +94,7 @@ final class Ticker {
         long rest = rest();
         boolean sleeps = rest > 0 && quiescence.permitsSleep();
         if (sleeps && !asleep) {
-            turn.release();
+            turn.slept();
             resting.cancel();
             resting = schedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
         } else if (rest == 0 || (asleep && !sleeps)) {
@@ -103,7 +106,7 @@ final class Ticker {
     }
 
     private boolean mayTick() {
-        return !parts.rests() || turn.permits(parts.node.now(), protocol.status());
+        return !parts.rests() || turn.permits(parts.node.now(), protocol.status(), rest() > 0);
     }
 
     private long rest() {
@@ -119,12 +122,31 @@ final class Ticker {
         resting = null;
         asleep = false;
         waiting = !stopped && !mayTick();
+        if (waiting) {
+            watchDeadline();
+        }
         if (!stopped && !waiting) {
             tick.accept(due);
             long rest = rest();
             Loop.Timer next = schedule(rest == 0 ? TICK_NANOS : parts.untilNext(rest));
             resting = rest == 0 ? null : next;
         }
+    }
+
+    /** A timer of the state machine or of a session is work, so it ends the wait of an idle replica. */
+    private void watchDeadline() {
+        if (deadlineWatch != null) {
+            deadlineWatch.cancel();
+        }
+        long rest = rest();
+        deadlineWatch = rest == 0 || deadline == Long.MAX_VALUE
+                ? null
+                : parts.loop.schedule(Math.min(LONGEST_SLEEP_NANOS, untilDeadline() - rest), () -> {
+                    check();
+                    if (waiting && !stopped) {
+                        watchDeadline();
+                    }
+                });
     }
 
     private Loop.Timer schedule(long delayNanos) {

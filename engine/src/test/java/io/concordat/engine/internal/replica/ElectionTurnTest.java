@@ -22,7 +22,29 @@ class ElectionTurnTest {
 
     private boolean ticks(int replica, long seconds, int leader) {
         Protocol.Status status = new Protocol.Status(Protocol.Role.FOLLOWER, 1, leader, 0, 1, Hash.ZERO, 1, "", false);
-        return replicas.get(replica).permits(seconds * SECOND, status);
+        return replicas.get(replica).permits(seconds * SECOND, status, false);
+    }
+
+    private boolean backupTicks(int replica, long seconds, boolean idle) {
+        Protocol.Status status = new Protocol.Status(Protocol.Role.BACKUP, 0, 1, 0, 1, Hash.ZERO, 1, "", false);
+        return replicas.get(replica).permits(seconds * SECOND, status, idle);
+    }
+
+    @Test
+    void anIdlePbftReplicaNeedsATurnAndOneWithWorkDoesNot() {
+        assertThat(backupTicks(FIRST_WAITING, 1, true)).isFalse();
+        assertThat(backupTicks(FIRST_WAITING, 1, false)).isTrue();
+        replicas.get(0).slept();
+        assertThat(granted).containsExactly(FIRST_WAITING + 1);
+    }
+
+    @Test
+    void aPbftReplicaThatCannotSleepGivesWayAndTicksOnUntilItHasSlept() {
+        assertThat(backupTicks(0, 10, true)).isTrue();
+        assertThat(granted).containsExactly(FIRST_WAITING);
+        assertThat(backupTicks(0, 60, true)).isTrue();
+        replicas.get(0).slept();
+        assertThat(backupTicks(0, 61, true)).isFalse();
     }
 
     @BeforeEach
