@@ -46,7 +46,7 @@ final class ElectionTurn {
     /** Whether the replica may tick. Otherwise it waits for its turn. {@code idle}: it has no work. */
     boolean permits(long now, Protocol.Status status, boolean idle) {
         if (status.role() == Protocol.Role.PRIMARY || status.role() == Protocol.Role.BACKUP) {
-            return permitsUnderPbft(now, idle);
+            return permitsUnderPbft(now, idle, status.leader() != 0);
         }
         boolean seeks = status.leader() == 0
                 && (status.role() == Protocol.Role.FOLLOWER || status.role() == Protocol.Role.CANDIDATE);
@@ -62,12 +62,13 @@ final class ElectionTurn {
         return !seeks || held || now < demandedUntil;
     }
 
-    private boolean permitsUnderPbft(long now, boolean idle) {
+    private boolean permitsUnderPbft(long now, boolean idle, boolean inView) {
         if (held && now - heldSince >= UNTIL_PBFT_SLEEPS_NANOS) {
-            expectsSleep = false;
+            // One that has left its view alone ticks often, and would do so for ever.
+            expectsSleep = !inView;
             release();
         }
-        boolean needsTurn = idle && expectsSleep;
+        boolean needsTurn = idle && (expectsSleep || !inView);
         if (needsTurn && !held) {
             asked = true;
             held = turns.take(granted);

@@ -39,7 +39,8 @@ final class HealthRounds {
         if (replica.stopped) {
             return;
         }
-        if (!replica.asleep() || applier.blocking.executionBlocked() || !applier.divergence.skipsRound()) {
+        boolean skips = replica.waitsForTurn() || (replica.asleep() && applier.divergence.skipsRound());
+        if (!skips || applier.blocking.executionBlocked()) {
             replica.post(this::round);
         }
         replica.loop.schedule(parts.untilNext(SECOND_NANOS), this::due);

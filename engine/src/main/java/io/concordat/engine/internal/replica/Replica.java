@@ -130,7 +130,7 @@ final class Replica extends ReplicaLoop {
                         context.parts().node.verifier());
         this.now = clock.monotonicNanos();
         this.quiescence = new Quiescence(context, protocol, this::unoccupied, () -> post(() -> {}));
-        this.ticker = new Ticker(context.parts(), protocol, quiescence, this::tick);
+        this.ticker = new Ticker(context.parts(), protocol, quiescence, this::isAskedFor, this::tick);
         this.status = protocol.status();
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
         this.stateLoss = new StateLossMonitor(context, protocol);
@@ -413,9 +413,12 @@ final class Replica extends ReplicaLoop {
         }
     }
 
+    private boolean isAskedFor() {
+        return backpressure.held() != 0 || !admin.isEmpty();
+    }
+
     private boolean unoccupied() {
-        return backpressure.held() == 0
-                && admin.isEmpty()
+        return !isAskedFor()
                 && applier.applied() >= progress.handed().index()
                 && conditions().all().isEmpty();
     }
@@ -423,6 +426,11 @@ final class Replica extends ReplicaLoop {
     @Override
     boolean asleep() {
         return ticker.asleep();
+    }
+
+    @Override
+    boolean waitsForTurn() {
+        return ticker.waitsForTurn();
     }
 
     private void tick(long due) {

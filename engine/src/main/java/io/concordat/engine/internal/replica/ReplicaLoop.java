@@ -37,6 +37,9 @@ abstract class ReplicaLoop {
     /** Whether ticks are skipped: see {@link Quiescence}. On the loop. */
     abstract boolean asleep();
 
+    /** See {@link ElectionTurn}. On the loop. */
+    abstract boolean waitsForTurn();
+
     /** An input has thrown this. The loop has stopped: nothing may continue with a broken invariant. */
     abstract void failed(Throwable cause);
 

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.HostRuntime.Loop;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,15 @@ final class Ticker {
     /** PBFT's own heartbeats also correct the drift between the members' clocks. */
     private static final long LONGEST_SLEEP_NANOS = 30_000_000_000L;
 
+    /** A timer of the state machine or of a session counts as work so long before it is due. */
+    private static final long NEAR_NANOS = 1_000_000_000L;
+
     private final GroupParts parts;
     private final Protocol protocol;
     private final Quiescence quiescence;
+    /** Whether a request waits. */
+    private final BooleanSupplier askedFor;
+
     private final LongConsumer tick;
 
     private final ElectionTurn turn;
@@ -34,13 +41,14 @@ final class Ticker {
     private Loop.@Nullable Timer deadlineWatch;
 
     /** Starts nothing. {@code tick} is given the time at which it was due, and must lead to {@link #ticked}. */
-    Ticker(GroupParts parts, Protocol protocol, Quiescence quiescence, LongConsumer tick) {
+    Ticker(GroupParts parts, Protocol protocol, Quiescence quiescence, BooleanSupplier askedFor, LongConsumer tick) {
         this.parts = parts;
         this.protocol = protocol;
         this.quiescence = quiescence;
+        this.askedFor = askedFor;
         this.tick = tick;
         this.turn = new ElectionTurn(parts.node.shared().elections, () -> parts.loop.execute(this::check));
-        this.busyUntil = parts.node.now() + BUSY_NANOS;
+        this.busyUntil = parts.node.now() + (parts.rests() ? 0 : BUSY_NANOS);
     }
 
     /** Any thread. */
@@ -73,9 +81,13 @@ final class Ticker {
         deadline = clusterNanos;
     }
 
-    /** Also while it waits for its turn with nothing to do. */
+    /** Also while it waits for its turn. */
     boolean asleep() {
-        return asleep || (waiting && rest() > 0);
+        return asleep || waiting;
+    }
+
+    boolean waitsForTurn() {
+        return waiting;
     }
 
     void ticked(long now) {
@@ -106,7 +118,11 @@ final class Ticker {
     }
 
     private boolean mayTick() {
-        return !parts.rests() || turn.permits(parts.node.now(), protocol.status(), rest() > 0);
+        return !parts.rests() || turn.permits(parts.node.now(), protocol.status(), hasNoWork());
+    }
+
+    private boolean hasNoWork() {
+        return parts.node.now() - busyUntil >= 0 && untilDeadline() > NEAR_NANOS && !askedFor.getAsBoolean();
     }
 
     private long rest() {
@@ -138,10 +154,9 @@ final class Ticker {
         if (deadlineWatch != null) {
             deadlineWatch.cancel();
         }
-        long rest = rest();
-        deadlineWatch = rest == 0 || deadline == Long.MAX_VALUE
+        deadlineWatch = deadline == Long.MAX_VALUE || untilDeadline() <= NEAR_NANOS
                 ? null
-                : parts.loop.schedule(Math.min(LONGEST_SLEEP_NANOS, untilDeadline() - rest), () -> {
+                : parts.loop.schedule(Math.min(LONGEST_SLEEP_NANOS, untilDeadline() - NEAR_NANOS), () -> {
                     check();
                     if (waiting && !stopped) {
                         watchDeadline();

@@ -31,6 +31,14 @@ class ElectionTurnTest {
     }
 
     @Test
+    void anIdlePbftReplicaBetweenViewsQueuesAgainAfterItsTurn() {
+        Protocol.Status left = new Protocol.Status(Protocol.Role.BACKUP, 1, 0, 0, 1, Hash.ZERO, 1, "", false);
+        assertThat(replicas.get(0).permits(9 * SECOND, left, true)).isTrue();
+        assertThat(replicas.get(0).permits(10 * SECOND, left, true)).isFalse();
+        assertThat(replicas.get(0).permits(11 * SECOND, left, false)).isTrue();
+    }
+
+    @Test
     void anIdlePbftReplicaNeedsATurnAndOneWithWorkDoesNot() {
         assertThat(backupTicks(FIRST_WAITING, 1, true)).isFalse();
         assertThat(backupTicks(FIRST_WAITING, 1, false)).isTrue();
