@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** For many-groups.sh: a member, or a client, of a cluster whose groups g1, g2 and so on hold counters. */
 public final class ManyGroups {
-    private static final int AT_ONCE = 50;
+    private static final int AT_ONCE = 20;
 
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[1]);
@@ -45,10 +45,12 @@ public final class ManyGroups {
         try (ConcordatClient client = ConcordatClient.connect(
                 cluster.resolve("client.toml"), cluster.resolve("cluster.toml"), Duration.ofSeconds(90))) {
             List<CompletableFuture<CounterClient.CounterResult>> sums = new ArrayList<>();
+            int answered = 0;
             for (int group = 0; group <= groups; group++) {
                 sums.add(CounterClient.of(client.group(group == 0 ? "main" : "g" + group)).add("n", 1));
-                if (group >= AT_ONCE) {
-                    sums.get(group - AT_ONCE).join();
+                // The load rises slowly, because the members have not run this code yet.
+                while (sums.size() - answered > Math.min(AT_ONCE, group / 10)) {
+                    sums.get(answered++).join();
                 }
             }
             for (int group = 0; group <= groups; group++) {

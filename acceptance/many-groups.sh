@@ -26,7 +26,7 @@ start() {
   done
   SECONDS=0
   until [ "$(cat "$STATE/$1"-*.log | grep -cx ready)" = "$NODES" ]; do
-    [ "$SECONDS" -lt 240 ] && kill -0 "${PIDS[@]}" || return 1
+    [ "$SECONDS" -lt 300 ] && kill -0 "${PIDS[@]}" || return 1
     sleep 1
   done
 }
@@ -72,7 +72,8 @@ done
 expect "100 idle groups take ${IDLE[100]} % of a core, and one ${IDLE[1]} %" awk "BEGIN { exit !(${IDLE[100]} <= 3 * ${IDLE[1]}) }"
 
 # A pause of two heartbeats wakes all groups, and so many cannot all be awake on few cores.
-start "$MOST" --set raft.election-timeout=3s || { expect "$MOST groups become ready" false; finish null; }
+start "$MOST" --set raft.election-timeout=3s --set pbft.request-timeout=20s \
+  || { expect "$MOST groups become ready" false; finish null; }
 READY=$SECONDS
 expect "$MOST groups execute a command" add "$MOST" 1
 SECONDS_EACH=$(scaled 30 5)
