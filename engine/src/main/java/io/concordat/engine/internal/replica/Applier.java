@@ -359,6 +359,11 @@ final class Applier {
         });
     }
 
+    /** Ends a wait of {@link #freezeAt} early, unless it has ended. */
+    void stopWaiting(long index, Consumer<@Nullable FrozenGroup> then) {
+        onLoop(() -> giveUp(index, then));
+    }
+
     /** Hands {@code then} the reply to a command, or null when it is not stored here. */
     void recall(Bytes session, long number, Consumer<@Nullable Executed> then) {
         onLoopOr(() -> then.accept(null), () -> {

@@ -816,6 +816,7 @@ final class Replica extends ReplicaLoop {
 
         @Override
         public void closed(ClientConnection connection) {
+            reporter.closed(connection);
             post(() -> batcher.closed(connection));
         }
     }

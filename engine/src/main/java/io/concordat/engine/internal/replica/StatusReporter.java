@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
 import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.Budget;
@@ -9,8 +10,11 @@ import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.concordat.transport.wire.ClientWire.StatusRequest;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +30,12 @@ final class StatusReporter {
     private final Supplier<Protocol.Status> status;
     private final Budget waiting = new Budget(MAX_WAITING);
 
+    /** The requests that hold a part of {@link #waiting}. Under itself. */
+    private final Map<Consumer<@Nullable FrozenGroup>, Wait> waits = new LinkedHashMap<>();
+
     private record Hashed(long index, Hash root) {}
+
+    private record Wait(ClientConnection from, long index) {}
 
     /** {@code status} is thread-safe, so that many requests do not load the replica's loop. */
     StatusReporter(
@@ -56,15 +65,40 @@ final class StatusReporter {
         }
         boolean mayWait = waiting.take(1);
         long wait = mayWait ? Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS) : 0;
-        applier.freezeAt(request.getAtIndex(), wait * 1_000_000, frozen -> {
-            if (mayWait) {
-                waiting.giveBack(1);
+        Consumer<@Nullable FrozenGroup> answer = new Consumer<>() {
+            @Override
+            public void accept(@Nullable FrozenGroup frozen) {
+                if (mayWait) {
+                    synchronized (waits) {
+                        waits.remove(this);
+                    }
+                    waiting.giveBack(1);
+                }
+                applier.hasher.hash(frozen, state -> new Hashed(state.index(), state.root()), hashed -> {
+                    // Before the answer, which contains the bytes held for clients.
+                    answered.run();
+                    send(from, request.getId(), status.get(), hashed);
+                });
             }
-            applier.hasher.hash(frozen, state -> new Hashed(state.index(), state.root()), hashed -> {
-                // Before the answer, which contains the bytes held for clients.
-                answered.run();
-                send(from, request.getId(), status.get(), hashed);
-            });
+        };
+        if (mayWait) {
+            synchronized (waits) {
+                waits.put(answer, new Wait(from, request.getAtIndex()));
+            }
+        }
+        applier.freezeAt(request.getAtIndex(), wait * 1_000_000, answer);
+    }
+
+    /** Any thread. The requests of this connection wait no longer, so that they leave room for others. */
+    void closed(ClientConnection connection) {
+        Map<Consumer<@Nullable FrozenGroup>, Wait> all;
+        synchronized (waits) {
+            all = new LinkedHashMap<>(waits);
+        }
+        all.forEach((answer, wait) -> {
+            if (wait.from().equals(connection)) {
+                applier.stopWaiting(wait.index(), answer);
+            }
         });
     }
 

@@ -55,6 +55,21 @@ class ClientOverloadTest extends ClientTraffic {
         assertThat(status().get(0).getStateHash().isEmpty()).isFalse();
     }
 
+    @Test
+    void aClosedConnectionWaitsForNoIndex() throws Exception {
+        lead();
+        FakeClient patient = new FakeClient(OTHER_CLIENT);
+        node.status(
+                patient,
+                StatusRequest.newBuilder().setAtIndex(99).setWaitMillis(60_000).build());
+        node.status(client, StatusRequest.newBuilder().setId(1).build());
+        node.transport.clients().closed(patient);
+        stage.settle();
+        node.status(client, StatusRequest.newBuilder().setId(2).build());
+        assertThat(status().get(0).getPendingBytes()).isPositive();
+        assertThat(status().get(1).getPendingBytes()).isZero();
+    }
+
     /** Each session once kept its slot until the connection was closed, and a long-lived client was locked out. */
     @Test
     void aClientMayOpenAnyNumberOfSessionsOneAfterTheOther() throws Exception {
