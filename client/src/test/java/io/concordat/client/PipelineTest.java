@@ -58,7 +58,7 @@ class PipelineTest {
     void theCallbackOfTheOnlyCommandSendsTheNextAtOnce() {
         ClientSession session = world.openSession();
         CompletableFuture<Integer> arrivedInCallback = submit(session, "first").thenApply(first -> {
-            submit(session, "second");
+            CompletableFuture<Outcome> unused = submit(session, "second");
             world.runtime.run(Duration.ofMillis(1));
             return nodes.arrived.size();
         });
