@@ -14,11 +14,9 @@ import io.concordat.engine.internal.epoch.Learner;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
-import io.concordat.engine.internal.replica.PendingBundles.Arrival;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
-import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite;
@@ -30,12 +28,8 @@ import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
-import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
-import io.concordat.transport.Transport.ClientConnection;
-import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,10 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
-
-    /** A bundle may be among the entries that another member has executed, so its outcome is unknown. */
-    private static final ClientFrames.Refusal CHANGING =
-            new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "the configuration is changing", 0, false);
 
     final ReplicaContext context;
     final Applier applier;
@@ -77,8 +67,8 @@ final class Replica extends ReplicaLoop {
     private final Batcher batcher;
     private final PeerTraffic peers;
     private final PeerTraffic.Gate traffic;
+    private final ClientRequests requests;
     private final Admission clients;
-    private final ProofService proofs;
     private final StatusReporter reporter;
     private final Readiness readiness;
     private final Quiescence quiescence;
@@ -93,7 +83,6 @@ final class Replica extends ReplicaLoop {
 
     private boolean ended;
     private boolean replayed;
-    private boolean left;
     private boolean answered;
     private boolean diskFull;
     private long lastWrite;
@@ -146,7 +135,7 @@ final class Replica extends ReplicaLoop {
                 applier.position(),
                 !setup.protocol().promises().logsPrecedeCommitment());
         this.batcher = new Batcher(context, protocol, pending, progress, this);
-        this.proofs = new ProofService(context, applier);
+        ProofService proofs = new ProofService(context, applier);
         EnrolledKeys keys = new EnrolledKeys(
                 setup.genesis(),
                 context.history().configuration(),
@@ -156,7 +145,9 @@ final class Replica extends ReplicaLoop {
         this.snapshots = new ReplicaSnapshots(
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
-        this.clients = new Admission(context, keys, backpressure, new FromClients());
+        this.requests = new ClientRequests(
+                this, context, ticker, new ClientRequests.Handlers(batcher, reads, reporter, proofs, admin));
+        this.clients = new Admission(context, keys, backpressure, requests);
         this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1);
         refreshStatus();
     }
@@ -274,6 +265,11 @@ final class Replica extends ReplicaLoop {
         return role;
     }
 
+    @Override
+    long now() {
+        return now;
+    }
+
     private Conditions conditions() {
         return context.conditions();
     }
@@ -345,12 +341,9 @@ final class Replica extends ReplicaLoop {
         }
     }
 
-    /** Proposes a bundle that this member has signed, like one of a client. */
+    /** See {@link ClientRequests#ownBundle}. */
     void submit(Bundle bundle) {
-        Budget held = new Budget(Long.MAX_VALUE);
-        held.add(bundle.encoded().length());
-        post(() -> batcher.bundle(
-                new Arrival(new OwnConnection(bundle.clientKey()), bundle, held, Arrival.NEVER, () -> {}), now));
+        requests.ownBundle(bundle);
     }
 
     /**
@@ -361,14 +354,12 @@ final class Replica extends ReplicaLoop {
      */
     void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
         stopped = true;
-        left = true;
         ticker.stop();
         peers.close();
         snapshots.stop();
         gate.release();
         context.frames().leftFor(epoch);
-        batcher.leave(CHANGING);
-        refuseRequests(CHANGING);
+        requests.leave();
         applier.apply(
                 tail.stream().filter(entry -> entry.index() > handed().index()).toList());
         applier.leave(keepsState, then);
@@ -382,17 +373,10 @@ final class Replica extends ReplicaLoop {
             if (!answered) {
                 answered = true;
                 applier.stop();
-                ClientFrames.Refusal unknown = new ClientFrames.Refusal(code, reason, 0, false);
-                batcher.stop(unknown);
-                refuseRequests(unknown);
+                requests.stop(new ClientFrames.Refusal(code, reason, 0, false));
             }
             then.run();
         });
-    }
-
-    private void refuseRequests(ClientFrames.Refusal why) {
-        admin.refuseAll(why);
-        reads.refuseAll(why);
     }
 
     /** See {@link AdminRequests#transferLeadership}. */
@@ -754,70 +738,6 @@ final class Replica extends ReplicaLoop {
             context.fail("the state machine has failed: " + cause
                     + "; a restart executes the same commands again, so correct the cause first");
             rethrowFatal(cause);
-        }
-    }
-
-    /** On I/O threads and in verification lanes. */
-    private final class FromClients implements Admission.Owner {
-        @Override
-        public Effect.RoleChanged role() {
-            return role;
-        }
-
-        @Override
-        public void missed() {
-            ticker.demanded();
-        }
-
-        @Override
-        public void bundle(Arrival arrival) {
-            postHere(() -> batcher.bundle(arrival, now), () -> {
-                arrival.taken().run();
-                if (left) {
-                    arrival.from().send(context.frames().refused(arrival.bundle(), CHANGING));
-                }
-            });
-        }
-
-        @Override
-        public void query(PendingReads.Read query) {
-            postHere(() -> reads.add(query), () -> {
-                if (left) {
-                    query.answer(context.frames().noAnswer(query.id(), CHANGING));
-                }
-            });
-        }
-
-        @Override
-        public void status(ClientConnection from, ClientWire.StatusRequest request, Runnable done) {
-            reporter.requested(from, request, done);
-        }
-
-        @Override
-        public void proof(ClientConnection from, Frame frame, Budget share)
-                throws io.concordat.bytes.MalformedException {
-            proofs.requested(from, frame, share);
-        }
-
-        @Override
-        public void admin(ClientConnection from, long id, AdminRequest asked) {
-            Consumer<AdminRequest.Outcome> answer = outcome -> {
-                LOG.info(
-                        "group {}: an administrator asked for {}: {}",
-                        context.group().name(),
-                        asked,
-                        outcome);
-                from.send(context.frames().adminReply(id, role.leader(), outcome));
-            };
-            postHere(
-                    () -> admin.request(asked, answer),
-                    () -> answer.accept(new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "")));
-        }
-
-        @Override
-        public void closed(ClientConnection connection) {
-            reporter.closed(connection);
-            post(() -> batcher.closed(connection));
         }
     }
 }

@@ -26,6 +26,9 @@ abstract class ReplicaLoop {
     /** The last change of role. Any thread; I/O threads use it as a hint that the loop checks again. */
     abstract Effect.RoleChanged role();
 
+    /** The monotonic time of the last step. On the loop. */
+    abstract long now();
+
     /** On the loop, not within a step. Returns the sequence number of the step's write, 0 for none. */
     abstract long step(Event event);
 

@@ -1,0 +1,127 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.replica.PendingBundles.Arrival;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.AdminRequest;
+import io.concordat.protocol.Effect;
+import io.concordat.runtime.Budget;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.wire.ClientWire;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes admitted requests to the parts of a replica that handle them, and refuses those that are open when it ends.
+ * Called on I/O threads and in verification lanes, unless a method says otherwise.
+ */
+final class ClientRequests implements Admission.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientRequests.class);
+
+    /** A bundle may be among the entries that another member has executed, so its outcome is unknown. */
+    private static final ClientFrames.Refusal CHANGING =
+            new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "the configuration is changing", 0, false);
+
+    private final ReplicaLoop replica;
+    private final ReplicaContext context;
+    private final Ticker ticker;
+    private final Handlers to;
+    /** Confined to the loop. */
+    private boolean left;
+
+    /** One for each kind of request. */
+    record Handlers(
+            Batcher batcher, PendingReads reads, StatusReporter reporter, ProofService proofs, AdminRequests admin) {}
+
+    ClientRequests(ReplicaLoop replica, ReplicaContext context, Ticker ticker, Handlers handlers) {
+        this.replica = replica;
+        this.context = context;
+        this.ticker = ticker;
+        this.to = handlers;
+    }
+
+    @Override
+    public Effect.RoleChanged role() {
+        return replica.role();
+    }
+
+    @Override
+    public void missed() {
+        ticker.demanded();
+    }
+
+    @Override
+    public void bundle(Arrival arrival) {
+        replica.postHere(() -> to.batcher.bundle(arrival, replica.now()), () -> {
+            arrival.taken().run();
+            if (left) {
+                arrival.from().send(context.frames().refused(arrival.bundle(), CHANGING));
+            }
+        });
+    }
+
+    /** Proposes a bundle that this member has signed, like one of a client. */
+    void ownBundle(Bundle bundle) {
+        Budget held = new Budget(Long.MAX_VALUE);
+        held.add(bundle.encoded().length());
+        Arrival arrival = new Arrival(new OwnConnection(bundle.clientKey()), bundle, held, Arrival.NEVER, () -> {});
+        replica.post(() -> to.batcher.bundle(arrival, replica.now()));
+    }
+
+    @Override
+    public void query(PendingReads.Read query) {
+        replica.postHere(() -> to.reads.add(query), () -> {
+            if (left) {
+                query.answer(context.frames().noAnswer(query.id(), CHANGING));
+            }
+        });
+    }
+
+    @Override
+    public void status(ClientConnection from, ClientWire.StatusRequest request, Runnable done) {
+        to.reporter.requested(from, request, done);
+    }
+
+    @Override
+    public void proof(ClientConnection from, Frame frame, Budget share) throws MalformedException {
+        to.proofs.requested(from, frame, share);
+    }
+
+    @Override
+    public void admin(ClientConnection from, long id, AdminRequest asked) {
+        Consumer<AdminRequest.Outcome> answer = outcome -> {
+            LOG.info("group {}: an administrator asked for {}: {}", context.group().name(), asked, outcome);
+            from.send(context.frames().adminReply(id, role().leader(), outcome));
+        };
+        replica.postHere(
+                () -> to.admin.request(asked, answer),
+                () -> answer.accept(new AdminRequest.Outcome.Refused(ErrorCode.NOT_LEADER, "")));
+    }
+
+    @Override
+    public void closed(ClientConnection connection) {
+        to.reporter.closed(connection);
+        replica.post(() -> to.batcher.closed(connection));
+    }
+
+    /** The epoch has ended. Requests that still arrive are refused too. On the loop. */
+    void leave() {
+        left = true;
+        to.batcher.leave(CHANGING);
+        refuseOthers(CHANGING);
+    }
+
+    /** The replica stops permanently. On the loop. */
+    void stop(ClientFrames.Refusal why) {
+        to.batcher.stop(why);
+        refuseOthers(why);
+    }
+
+    private void refuseOthers(ClientFrames.Refusal why) {
+        to.admin.refuseAll(why);
+        to.reads.refuseAll(why);
+    }
+}
