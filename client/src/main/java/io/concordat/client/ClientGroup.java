@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,11 @@ public final class ClientGroup implements Group {
     private final @Nullable BiFunction<Bytes, Outcome, Outcome> mapping;
 
     public ClientGroup(String name, ClusterClient client, Duration timeToLive, Duration timeout) {
+        this(name, client, () -> timeToLive, timeout);
+    }
+
+    /** {@code timeToLive} is asked whenever a session is opened. */
+    public ClientGroup(String name, ClusterClient client, Supplier<Duration> timeToLive, Duration timeout) {
         this(name, new SharedSession(client, timeToLive), timeout, 0, null);
     }
 

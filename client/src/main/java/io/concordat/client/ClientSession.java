@@ -191,6 +191,17 @@ public final class ClientSession {
         return open;
     }
 
+    /** The session may not have identified itself since a change of the leader or of a connection. Any thread. */
+    void beginAwaitingEvents() {
+        if (!awaitsEvents) {
+            awaitsEvents = true;
+            client.loop.execute(() -> {
+                identify();
+                pump();
+            });
+        }
+    }
+
     /** No caller has this session. One that was taken over stays in the group for its other clients. */
     void abandon() {
         client.loop.execute(() -> {
@@ -499,10 +510,15 @@ public final class ClientSession {
         pump();
     }
 
-    /** Nodes send events and late results over the connection that the session has used last in their epoch. */
+    /**
+     * Nodes send events and late results over the connection that the session has used last in their epoch. One that
+     * awaits neither waits for its next command, or all idle sessions would load the group together.
+     */
     void identify() {
-        if (awaitsEvents || client.setup.replies().everyMember()) {
+        if (awaitsEvents) {
             control.keepAliveNow();
+        } else if (client.setup.replies().everyMember()) {
+            control.keepAliveWithCommands();
         }
     }
 

@@ -31,6 +31,7 @@ final class SessionControl {
     private long keepAlives;
 
     private boolean keepAliveDue;
+    private boolean keepAliveDueWithCommands;
     private long keepAliveAt = Long.MAX_VALUE;
     private long closeBy = Long.MAX_VALUE;
     private Bundle.@Nullable Kind underWay;
@@ -82,6 +83,7 @@ final class SessionControl {
     /** The request to send now, or null if there is none or one is in flight. */
     @Nullable
     Bundle due(CommandWindow window, long repliesAcknowledged, long eventsAcknowledged) {
+        keepAliveDue |= keepAliveDueWithCommands && !window.isEmpty();
         Bundle.Identity as = identity;
         if (as == null || underWay != null) {
             return null;
@@ -104,6 +106,7 @@ final class SessionControl {
         giveUpAt = client.now() + client.setup.timeouts().attempt();
         if (kind == Bundle.Kind.KEEP_ALIVE) {
             keepAliveDue = false;
+            keepAliveDueWithCommands = false;
         }
     }
 
@@ -118,6 +121,11 @@ final class SessionControl {
 
     void keepAliveNow() {
         keepAliveDue = isOpen;
+    }
+
+    /** As soon as a command waits for its result. */
+    void keepAliveWithCommands() {
+        keepAliveDueWithCommands = isOpen;
     }
 
     /** Returns whether the session is now closed. */

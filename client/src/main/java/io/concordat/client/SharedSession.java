@@ -11,18 +11,19 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The session of all callers of a group, opened at the first command and again after a loss. Thread-safe. */
 final class SharedSession implements ClientSession.Listener {
     final ClusterClient client;
-    private final Duration timeToLive;
+    private final Supplier<Duration> timeToLive;
     private final List<Receiver> receivers = new CopyOnWriteArrayList<>();
     private @Nullable ClientSession session;
 
     private record Receiver(Consumer<Bytes> events, Runnable lost) {}
 
-    SharedSession(ClusterClient client, Duration timeToLive) {
+    SharedSession(ClusterClient client, Supplier<Duration> timeToLive) {
         this.client = client;
         this.timeToLive = timeToLive;
     }
@@ -51,7 +52,7 @@ final class SharedSession implements ClientSession.Listener {
     private synchronized ClientSession current() {
         ClientSession current = session;
         if (current == null || !current.usable()) {
-            current = client.startSession(timeToLive, this, ClientSession.Use.ON_DEMAND);
+            current = client.startSession(timeToLive.get(), this, ClientSession.Use.ON_DEMAND);
             current.awaitsEvents = !receivers.isEmpty();
             session = current;
         }
@@ -62,7 +63,7 @@ final class SharedSession implements ClientSession.Listener {
         Receiver receiver = new Receiver(Objects.requireNonNull(events), Objects.requireNonNull(lost));
         receivers.add(receiver);
         if (session != null) {
-            session.awaitsEvents = true;
+            session.beginAwaitingEvents();
         }
         return () -> receivers.remove(receiver);
     }

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import static io.concordat.node.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -73,6 +74,21 @@ class RemoteClientTest {
             int leader = members.firstEntry().getValue().status("ledger").leader();
             members.remove(leader).close();
             assertThat(ledger.submit(Bytes.utf8("second")).get(20, SECONDS)).isEqualTo(reply("2"));
+        }
+    }
+
+    @Test
+    void sessionsAreRenewedAsOftenAsTheirTimeToLiveAsks() throws Exception {
+        try (ConcordatClient client = ConcordatClient.connect(home.resolve("c/client.toml"))) {
+            Group ledger = client.group("ledger");
+            assertThatThrownBy(() -> client.setSessionTimeToLive(Duration.ZERO))
+                    .hasMessageContaining("at least a second");
+            client.setSessionTimeToLive(Duration.ofSeconds(1));
+            ledger.submit(Bytes.utf8("first")).get(20, SECONDS);
+            Node member = members.firstEntry().getValue();
+            long before = member.status("ledger").appliedIndex();
+            // With the default, so many renewals take longer than this waits.
+            eventually("seven entries", () -> member.status("ledger").appliedIndex() >= before + 7);
         }
     }
 

@@ -97,7 +97,7 @@ public final class ClusterConnection implements AutoCloseable {
 
         private KnownCluster cluster;
         private final ClientFile identity;
-        private final Duration session;
+        private volatile Duration session;
         private final Duration timeout;
         private final TreeMap<String, ClientGroup> groups = new TreeMap<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -162,7 +162,11 @@ public final class ClusterConnection implements AutoCloseable {
             if (connections == null || !connections.hasRoom()) {
                 connections = from.newConnections();
             }
-            return new ClientGroup(name, from.newClient(number, connections, from.callbacks()), session, timeout);
+            return new ClientGroup(name, from.newClient(number, connections, from.callbacks()), () -> session, timeout);
+        }
+
+        void setSessionTimeToLive(Duration timeToLive) {
+            session = timeToLive;
         }
 
         boolean isClosed() {

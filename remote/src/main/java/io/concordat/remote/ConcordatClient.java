@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConcordatClient implements AutoCloseable {
     private static final String SERVICES = "main";
     private static final Duration SESSION = Duration.ofSeconds(60);
+    private static final Duration SHORTEST_SESSION = Duration.ofSeconds(1);
 
     private final Duration timeout;
     private final ClusterConnection.Groups groups;
@@ -123,6 +124,21 @@ public final class ConcordatClient implements AutoCloseable {
         } catch (ConfigRefused e) {
             throw e.asIllegalArgument();
         }
+    }
+
+    /**
+     * Sets the time to live of the sessions that groups open from now on; by default it is a minute. An idle session is
+     * renewed three times in it, and each renewal is a log entry that wakes the group. So a client of hundreds of groups
+     * needs a longer time. After a crash of the program its sessions stay for so long. Locks have their own sessions.
+     *
+     * @param timeToLive the cluster shortens it to {@code limits.session-life-seconds}
+     * @throws IllegalArgumentException if it is less than a second
+     */
+    public void setSessionTimeToLive(Duration timeToLive) {
+        if (timeToLive.compareTo(SHORTEST_SESSION) < 0) {
+            throw new IllegalArgumentException("a session lives for at least a second, not " + timeToLive);
+        }
+        groups.setSessionTimeToLive(timeToLive);
     }
 
     /** Throws {@link IllegalArgumentException} with the names of all groups if the cluster has no such group. */
