@@ -77,7 +77,7 @@ final class Applier {
     private final SlowQueries slowQueries = new SlowQueries();
     private final boolean mayRunInline;
     private final TreeMap<Long, List<PendingReads.Read>> reads = new TreeMap<>();
-    private final TreeMap<Long, List<Consumer<@Nullable FrozenGroup>>> freezes = new TreeMap<>();
+    private final TreeMap<Long, List<AwaitedState>> freezes = new TreeMap<>();
     private @Nullable GroupMachine machine;
     /** Not null while the next refresh is a late one. */
     private Loop.@Nullable Timer idleRefresh;
@@ -148,10 +148,13 @@ final class Applier {
         return snapshots.last();
     }
 
-    /** The state of the start may be the last one of its epoch. */
+    /** The state of the start may be the last one of its epoch. It may also have timers, and no entry may follow it. */
     void start() {
         if (machine().end() != null) {
             onLoop(this::noteEnd);
+        } else if (applied > context.boundary().index() + 1
+                && applied >= context.opened().tail().index()) {
+            onLoop(() -> listener.applied(applied, machine().nextDeadline(), List.of()));
         }
     }
 
@@ -293,7 +296,7 @@ final class Applier {
             machine = open(from.get());
             passed(machine().appliedIndex());
             while (!freezes.isEmpty() && freezes.firstKey() < applied) {
-                freezes.pollFirstEntry().getValue().forEach(waiting -> waiting.accept(null));
+                freezes.pollFirstEntry().getValue().forEach(waiting -> waiting.complete(null));
             }
             listener.applied(applied, machine().nextDeadline(), List.of());
             then.run();
@@ -353,8 +356,8 @@ final class Applier {
             } else if (index < now || waitNanos <= 0) {
                 then.accept(null);
             } else {
-                freezes.computeIfAbsent(index, i -> new ArrayList<>()).add(then);
-                loop.schedule(waitNanos, () -> giveUp(index, then));
+                freezes.computeIfAbsent(index, i -> new ArrayList<>())
+                        .add(new AwaitedState(then, loop.schedule(waitNanos, () -> giveUp(index, then))));
             }
         });
     }
@@ -379,13 +382,14 @@ final class Applier {
     }
 
     private void giveUp(long index, Consumer<@Nullable FrozenGroup> then) {
-        List<Consumer<@Nullable FrozenGroup>> waiting = freezes.get(index);
-        if (waiting != null && waiting.remove(then)) {
+        List<AwaitedState> waiting = freezes.getOrDefault(index, List.of());
+        waiting.stream().filter(each -> each.then().equals(then)).findFirst().ifPresent(ended -> {
+            waiting.remove(ended);
             if (waiting.isEmpty()) {
                 freezes.remove(index);
             }
-            then.accept(null);
-        }
+            ended.complete(null);
+        });
     }
 
     private void applyOne(LogEntry entry) {
@@ -421,10 +425,10 @@ final class Applier {
         while (!reads.isEmpty() && reads.firstKey() <= applied) {
             reads.pollFirstEntry().getValue().forEach(this::answer);
         }
-        List<Consumer<@Nullable FrozenGroup>> waiting = freezes.remove(applied);
+        List<AwaitedState> waiting = freezes.remove(applied);
         if (waiting != null) {
             FrozenGroup frozen = freeze();
-            waiting.forEach(then -> then.accept(frozen));
+            waiting.forEach(then -> then.complete(frozen));
         }
     }
 
@@ -459,7 +463,7 @@ final class Applier {
             Invariant.check(ended || !keepsState, "the certified last entry has not ended the epoch here");
             EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
             refuseReads();
-            freezes.values().forEach(waiting -> waiting.forEach(each -> each.accept(null)));
+            freezes.values().forEach(waiting -> waiting.forEach(each -> each.complete(null)));
             freezes.clear();
             left = true;
             machine = null;
