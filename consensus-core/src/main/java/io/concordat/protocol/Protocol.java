@@ -52,6 +52,12 @@ public interface Protocol {
     }
 
     /**
+     * So many groups of this node have work, and compete for its cores and connections. Called before each {@link
+     * Event.Tick}. A protocol may lengthen its timeouts with it.
+     */
+    default void busyGroups(int groups) {}
+
+    /**
      * Numbers that describe the state of a replica whose ticks would only send and await heartbeats; else empty. They
      * must be equal at two replicas only if neither has anything to send to the other. While the peers report equal
      * numbers, the engine may skip ticks, and calls {@link #heardFrom} and {@link #sleptUntil} before the next step.

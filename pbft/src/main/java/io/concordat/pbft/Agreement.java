@@ -150,7 +150,9 @@ final class Agreement {
 
     void received(int sender, PrePrepare message) {
         BackupState here = new BackupState(core.view, core.slots, reproposed, execution.executed());
-        if (core.drops(sender, validate(message, sender, here, core.time, core.now()))) {
+        // A proposal seems early if the one before it has waited in a queue. It is accepted only in its turn.
+        long soon = core.now() + (core.crowding.factor() - 1) * ClusterTime.SURPLUS_NANOS;
+        if (core.drops(sender, validate(message, sender, here, core.time, soon))) {
             return;
         }
         Statement statement = message.statement();

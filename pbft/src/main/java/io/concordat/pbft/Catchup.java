@@ -119,7 +119,8 @@ final class Catchup {
      */
     void tick(boolean waiting, boolean needsCheckpoint) {
         waits = needsCheckpoint;
-        long pause = core.config.beatNanos() * (idle(waiting) ? IDLE_BEATS : 1);
+        long pause =
+                core.config.beatNanos() * (idle(waiting) ? IDLE_BEATS : Math.min(IDLE_BEATS, core.crowding.factor()));
         if (beatAt == Long.MIN_VALUE) {
             beatAt = core.now();
         }
@@ -138,6 +139,10 @@ final class Catchup {
         if (!execution.congested() && !core.reserve.usedUp()) {
             fetchBodies();
         }
+    }
+
+    long idleBeatNanos() {
+        return IDLE_BEATS * core.config.beatNanos();
     }
 
     /** {@code waiting}: whether requests wait. */
@@ -305,7 +310,7 @@ final class Catchup {
         if (beat.asks()) {
             serve(sender, peer, beat.index() + 1);
         }
-        if (first || core.view.silent() || tooSoon(peer.answeredAt)) {
+        if (first || core.view.silent() || tooSoon(peer.answeredAt) || mayBeQueued(peer)) {
             return;
         }
         peer.answeredAt = core.now();
@@ -329,6 +334,12 @@ final class Catchup {
     /** An answer can be 1,000 times as long as a beat, so frequent beats do not get more answers. */
     private boolean tooSoon(long before) {
         return core.now() - before < core.config.beatNanos() / 2;
+    }
+
+    /** On a crowded node, what a beat shows as missing usually waits in a queue. Sending it again lengthens that. */
+    private boolean mayBeQueued(Peer peer) {
+        int factor = core.crowding.factor();
+        return factor > 1 && core.now() - peer.answeredAt < factor * core.config.forwardAfterNanos();
     }
 
     private void aboutViews(int sender, Beat beat) {

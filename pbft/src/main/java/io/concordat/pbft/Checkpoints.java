@@ -72,11 +72,6 @@ final class Checkpoints {
         return known == null ? stableIndex() : known.index();
     }
 
-    /** Whether the state machine has reported no root since the stable checkpoint. */
-    boolean lacksNextRoot() {
-        return ownRoots.higherKey(stableIndex()) == null;
-    }
-
     /** The state machine reports the root of its state at a checkpoint. */
     void ownRoot(long index, Hash root, long bytes) {
         Hash chain = execution.chainAt(index);

@@ -1,9 +1,9 @@
 package io.concordat.pbft;
 
 /**
- * After large writes, the hash of a checkpoint may take longer than the slots of the window. While a replica waits for
- * its own hash, it could accept no proposal, so that time does not count against the primary. The timers pause and do
- * not restart, and only for a limited time: a Byzantine primary can choose expensive batches.
+ * After large writes, the hash of a checkpoint may take longer than the slots of the window. Until a quorum has its
+ * hashes, this replica could accept no proposal, so that time does not count against the primary. The timers pause and
+ * do not restart, and only for a limited time: a Byzantine primary can choose expensive batches.
  */
 final class HashingGrace {
     private static final int REQUEST_TIMEOUTS = 7;
@@ -20,7 +20,7 @@ final class HashingGrace {
     /**
      * Returns since when the oldest request counts as waiting.
      *
-     * @param waitsForHash whether the window is used up, and this replica has no root of a later checkpoint yet
+     * @param waitsForHash whether the window is used up
      * @param since when the oldest request began to wait; {@link Long#MAX_VALUE} for none
      */
     long tick(long now, boolean waitsForHash, long since) {

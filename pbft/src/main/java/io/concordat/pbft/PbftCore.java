@@ -40,6 +40,7 @@ final class PbftCore {
     final ClusterTime time;
     final SlotWindow slots;
     final DiskReserve reserve;
+    final Crowding crowding;
     private final boolean handedOver;
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
@@ -67,6 +68,7 @@ final class PbftCore {
         this.time = new ClusterTime(start.lastProposedNanos(), 0);
         this.slots = new SlotWindow(config.window(), config.firstIndex());
         this.reserve = new DiskReserve(quorums.size());
+        this.crowding = new Crowding(config.requestNanos());
         config.requireFrames(quorums, limits);
         if (start.hardState().vote() == self) {
             view.retire();

@@ -77,10 +77,10 @@ public final class PbftProtocol implements Protocol {
         this.pace = new PrimaryLatencyMonitor(core, requests);
         this.agreement = new Agreement(core, execution, forwarded, pace);
         this.checkpoints = new Checkpoints(core, execution);
-        this.changer = new ViewChanger(core, checkpoints, agreement);
+        this.contact = new PeerContact(core);
+        this.changer = new ViewChanger(core, checkpoints, agreement, contact);
         this.compaction = new PbftCompaction(core, checkpoints, start);
         this.catchup = new Catchup(core, execution, checkpoints, changer, compaction);
-        this.contact = new PeerContact(core);
         this.transfer = new StateTransfer(core, execution, checkpoints, compaction);
         this.snapshotRequests = new SnapshotRequests(core.out::add);
         this.recovery = new PbftStateLossRecovery(core, execution, checkpoints, changer, start.random());
@@ -219,7 +219,12 @@ public final class PbftProtocol implements Protocol {
     @Override
     public long idleNanos() {
         boolean busy = failed || recovery.lost() || snapshotRequests.any() || !catchup.idle(requests.waiting());
-        return busy || catchup.awaited() || reads.anyWaits() ? 0 : core.config.beatNanos();
+        return busy || catchup.awaited() || reads.anyWaits() || !changer.content() ? 0 : catchup.idleBeatNanos();
+    }
+
+    @Override
+    public void busyGroups(int groups) {
+        core.crowding.busyGroups(groups);
     }
 
     @Override
@@ -246,13 +251,17 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.Tick event) {
+            core.crowding.tick(core.now());
             boolean silent = core.view.silent();
             recovery.tick();
             if (silent && core.view.votes()) {
                 agreement.resume(changer.begun());
             }
-            requests.tick(core.view.active() ? core.view.number() : catchup.viewOfOthers());
             boolean behind = catchup.behind();
+            if (!behind) {
+                // Otherwise they may be executed already, and would be ordered again until this replica has caught up.
+                requests.tick(core.view.active() ? core.view.number() : catchup.viewOfOthers());
+            }
             lateVotes.behind(behind);
             grace.tick(core.now(), behind);
             boolean excused = grace.excusedAt() > core.now() - changer.requestTimeout() / 2;
@@ -262,7 +271,7 @@ public final class PbftProtocol implements Protocol {
                 changer.suspectSlow();
             }
             long since = core.reserve.waitingSince(requests.oldestSince());
-            since = hashing.tick(core.now(), full && checkpoints.lacksNextRoot(), since);
+            since = hashing.tick(core.now(), full, since);
             changer.tick(Math.max(grace.excusedAt(), since));
             agreement.proposeForwarded();
             transfer.tick();
@@ -286,6 +295,7 @@ public final class PbftProtocol implements Protocol {
                     && core.quorums.contains(event.sender())
                     && core.reserve.admits(message)) {
                 grace.heard(event.sender());
+                contact.heard(event.sender());
                 message.accept(event.sender(), fromPeers);
             }
         }

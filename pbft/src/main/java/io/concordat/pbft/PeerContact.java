@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Which replicas are in contact and how far they have executed. It decides readiness, and no vote depends on it. Beats
- * keep it current in an idle group.
+ * Which replicas are in contact and how far they have executed. It affects readiness and timeouts, and no vote depends
+ * on it. Beats keep it current in an idle group.
  */
 final class PeerContact {
     /** Six beats of an idle group. */
@@ -16,6 +16,7 @@ final class PeerContact {
 
     private final PbftCore core;
     private final SortedMap<Integer, Report> reports = new TreeMap<>();
+    private final SortedMap<Integer, Long> heardAt = new TreeMap<>();
 
     /** {@code view} is -1 during a view change. */
     private record Report(long at, long view, long executed, boolean votes) {}
@@ -40,13 +41,25 @@ final class PeerContact {
 
     /** See {@link io.concordat.protocol.Protocol#heardFrom}. */
     void heardFrom(int node, long nanos) {
+        heardAt.merge(node, nanos, Math::max);
         reports.computeIfPresent(
                 node,
                 (same, last) -> new Report(Math.max(last.at(), nanos), last.view(), last.executed(), last.votes()));
     }
 
+    /** Any message has arrived. Beats may wait behind others for seconds. */
+    void heard(int sender) {
+        heardAt.put(sender, core.now());
+    }
+
+    boolean heardWithin(int node, long nanos) {
+        Long at = heardAt.get(node);
+        return at != null && core.now() - at < nanos;
+    }
+
     void disconnected(int node) {
         reports.remove(node);
+        heardAt.remove(node);
     }
 
     /** Whether a quorum of replicas that vote is in contact, this one included. */

@@ -24,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  * ViewChangeRules} says what must be proposed again.
  */
 final class ViewChanger {
+    /** A primary that has sent nothing for so many request timeouts is not just busy. */
+    private static final int TIMEOUTS_OF_SILENCE = 3;
+
     private final PbftCore core;
     private final Checkpoints checkpoints;
     private final Agreement agreement;
+    private final PeerContact contact;
     private final SortedMap<Integer, ViewChange> changes = new TreeMap<>();
     private final SortedSet<Integer> silent = new TreeSet<>();
     /** Replicas that lost their state and do not vote again yet. */
@@ -40,10 +44,11 @@ final class ViewChanger {
     private long giveUpAt = Long.MAX_VALUE;
     private long suspectAt = Long.MAX_VALUE;
 
-    ViewChanger(PbftCore core, Checkpoints checkpoints, Agreement agreement) {
+    ViewChanger(PbftCore core, Checkpoints checkpoints, Agreement agreement, PeerContact contact) {
         this.core = core;
         this.checkpoints = checkpoints;
         this.agreement = agreement;
+        this.contact = contact;
     }
 
     /** The NEW-VIEW of the current view; null in the first view and between views. */
@@ -86,7 +91,14 @@ final class ViewChanger {
 
     /** How long the primary of this view may let a request wait. */
     long requestTimeout() {
-        return core.config.requestTimeout(failed);
+        long usual = core.config.requestTimeout(failed);
+        int factor = core.crowding.factor();
+        return factor > 1 && primaryRuns() ? Math.min(core.config.longestNanos(), factor * usual) : usual;
+    }
+
+    private boolean primaryRuns() {
+        int primary = core.view.primary();
+        return primary == core.self || contact.heardWithin(primary, TIMEOUTS_OF_SILENCE * core.config.requestNanos());
     }
 
     /** The primary seems to have crashed. The view is left at {@code atNanos}, unless it connects again until then. */
@@ -160,7 +172,7 @@ final class ViewChanger {
         } else if (abandoned()) {
             return primary + "has left it";
         } else if (core.now() >= suspectAt) {
-            return tooSlow ? primary + "orders requests too slowly" : "the process of " + primary + "has ended";
+            return primary + (tooSlow ? "orders requests too slowly" : "has closed its connections or restarted");
         }
         return oldestRequestSince != Long.MAX_VALUE && core.now() - oldestRequestSince > requestTimeout()
                 ? primary + "let a request wait for " + requestTimeout() / 1_000_000 + " ms"

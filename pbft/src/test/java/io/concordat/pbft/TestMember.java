@@ -129,12 +129,12 @@ final class TestMember {
         step(new Event.Tick());
     }
 
-    /** The process dies; what was not synced is gone. */
     void finishHashes() {
         unfinishedHashes.forEach(group::later);
         unfinishedHashes = null;
     }
 
+    /** The process dies; what was not synced is gone. */
     void crash() {
         down = true;
         unsynced.clear();

@@ -533,6 +533,11 @@ final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public void busyGroups(int groups) {
+            inner.busyGroups(groups);
+        }
+
+        @Override
         public List<Long> quiescentState() {
             return inner.quiescentState();
         }
