@@ -93,7 +93,11 @@ final class ClientRequests implements Admission.Owner {
     @Override
     public void admin(ClientConnection from, long id, AdminRequest asked) {
         Consumer<AdminRequest.Outcome> answer = outcome -> {
-            LOG.info("group {}: an administrator asked for {}: {}", context.group().name(), asked, outcome);
+            LOG.info(
+                    "group {}: an administrator asked for {}: {}",
+                    context.group().name(),
+                    asked,
+                    outcome);
             from.send(context.frames().adminReply(id, role().leader(), outcome));
         };
         replica.postHere(

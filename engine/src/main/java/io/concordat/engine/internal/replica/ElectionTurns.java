@@ -1,37 +1,58 @@
 package io.concordat.engine.internal.replica;
 
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Lets only some groups of a node look for a leader at a time. If a thousand did, their timers and votes would take all
  * CPU, and no election would end. A replica is known by the task that tells it of its turn. Thread-safe.
  */
 final class ElectionTurns {
+    /** The sum of the weights of the replicas that have a turn. */
     static final int AT_ONCE = 48;
 
-    private final Set<Runnable> holders = new HashSet<>();
-    private final Set<Runnable> waiting = new LinkedHashSet<>();
+    /** Room for the turns of three peers. More are asked for only by old messages, or by a Byzantine peer. */
+    private static final int WITH_THOSE_AHEAD = 4 * AT_ONCE;
+
+    private final Map<Runnable, Integer> holders = new HashMap<>();
+    private final Map<Runnable, Integer> waiting = new LinkedHashMap<>();
+    private int used;
 
     /** Whether the replica has a turn. If not, {@code replica} runs when it gets one, and must not block. */
-    synchronized boolean take(Runnable replica) {
-        if (holders.contains(replica) || (holders.size() < AT_ONCE && holders.add(replica))) {
-            return true;
+    synchronized boolean take(Runnable replica, int weight) {
+        if (used < AT_ONCE) {
+            grant(replica, weight);
+        } else if (!holders.containsKey(replica)) {
+            waiting.put(replica, weight);
         }
-        waiting.add(replica);
-        return false;
+        return holders.containsKey(replica);
+    }
+
+    /** Gives the replica a turn ahead of the queue, beyond {@link #AT_ONCE} too. Returns whether it has one. */
+    synchronized boolean takeAhead(Runnable replica, int weight) {
+        if (used < WITH_THOSE_AHEAD) {
+            grant(replica, weight);
+        }
+        return holders.containsKey(replica);
+    }
+
+    private void grant(Runnable replica, int weight) {
+        waiting.remove(replica);
+        if (holders.putIfAbsent(replica, weight) == null) {
+            used += weight;
+        }
     }
 
     /** Ends its turn or its wait. */
     synchronized void release(Runnable replica) {
         waiting.remove(replica);
-        Iterator<Runnable> queue = waiting.iterator();
-        if (holders.remove(replica) && queue.hasNext()) {
-            Runnable next = queue.next();
-            queue.remove();
-            holders.add(next);
+        Integer weight = holders.remove(replica);
+        used -= weight == null ? 0 : weight;
+        while (used < AT_ONCE && !waiting.isEmpty()) {
+            Map.Entry<Runnable, Integer> first = waiting.entrySet().iterator().next();
+            Runnable next = first.getKey();
+            grant(next, first.getValue());
             next.run();
         }
     }

@@ -70,6 +70,11 @@ final class Quiescence {
         }
     }
 
+    /** As of the last tick. */
+    boolean hasQuiescentState() {
+        return !state.isEmpty();
+    }
+
     /** The replica stays awake for a while, or has stopped. The peers wake too. */
     void withdraw() {
         state = List.of();

@@ -211,6 +211,7 @@ final class Replica extends ReplicaLoop {
                         () -> {
                             taken.run();
                             step(new Event.Received(from, message));
+                            ticker.heard(now);
                         },
                         taken));
     }

@@ -7,6 +7,7 @@ import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Threads, memory and heartbeats that the groups of a node share, so that each costs little. Thread-safe. */
 public final class SharedByGroups {
@@ -14,6 +15,9 @@ public final class SharedByGroups {
     private static final int WITH_THREADS = 4;
 
     final ElectionTurns elections = new ElectionTurns();
+    /** The groups that neither rest nor wait for a turn. */
+    final AtomicInteger busyGroups = new AtomicInteger();
+
     private final HostRuntime runtime;
     private final SharedHeartbeats heartbeats;
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();

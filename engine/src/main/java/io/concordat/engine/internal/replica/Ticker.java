@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.api.Condition;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.function.BooleanSupplier;
@@ -12,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
+    /** A busy PBFT replica gets one {@link #TICK_NANOS} between its ticks for so many busy groups of the node. */
+    private static final int GROUPS_PER_TICK = 8;
+
+    private static final int MOST_TICKS_JOINED = 5;
     /** Deferred writes and the retries of clients need ticks for a while after the last request. */
     private static final long BUSY_NANOS = 200_000_000;
     /** PBFT's own heartbeats also correct the drift between the members' clocks. */
@@ -34,6 +39,8 @@ final class Ticker {
     private long busyUntil;
     private long deadline = Long.MAX_VALUE;
     private boolean asleep;
+    private boolean countsAsBusy;
+    private boolean servedBeforeWait;
     private volatile boolean waiting;
     /** Not null while the next tick is a late one. */
     private Loop.@Nullable Timer resting;
@@ -59,6 +66,7 @@ final class Ticker {
     void stop() {
         stopped = true;
         asleep = false;
+        countAsBusy(false);
         quiescence.withdraw();
         turn.release();
     }
@@ -79,6 +87,16 @@ final class Ticker {
     /** The cluster time of the next timer of the state machine or of a session. It keeps its precision. */
     void deadline(long clusterNanos) {
         deadline = clusterNanos;
+        if (waiting) {
+            watchDeadline();
+        }
+    }
+
+    /** A message of a peer has been stepped. */
+    void heard(long now) {
+        if (waiting && !stopped) {
+            turn.peerIsAwake(now, protocol.status());
+        }
     }
 
     /** Also while it waits for its turn. */
@@ -91,13 +109,18 @@ final class Ticker {
     }
 
     void ticked(long now) {
-        quiescence.ticked(now, rest());
+        long rest = rest();
+        quiescence.ticked(now, rest);
+        if (rest > 0 && !quiescence.hasQuiescentState() && protocol.status().leader() != 0) {
+            turn.cannotSleep(now, protocol.status());
+        }
     }
 
     /** After events: ends a rest or a sleep that they have disturbed, or begins a sleep. */
     void check() {
         if (waiting && !stopped && mayTick()) {
             waiting = false;
+            excuseSilentPeers();
             schedule(0);
         }
         if (resting == null) {
@@ -115,6 +138,13 @@ final class Ticker {
             schedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
         }
         asleep = sleeps;
+    }
+
+    /** The peers have waited for their turns too, and need a moment to answer the first beat. */
+    private void excuseSilentPeers() {
+        if (servedBeforeWait) {
+            parts.node.incarnations().connected().forEach(node -> protocol.heardFrom(node, parts.node.now()));
+        }
     }
 
     private boolean mayTick() {
@@ -139,14 +169,35 @@ final class Ticker {
         asleep = false;
         waiting = !stopped && !mayTick();
         if (waiting) {
+            countAsBusy(false);
+            servedBeforeWait = ElectionTurn.isPbft(protocol.status()) && !parts.conditions.holds(Condition.NO_QUORUM);
             watchDeadline();
         }
         if (!stopped && !waiting) {
-            tick.accept(due);
             long rest = rest();
-            Loop.Timer next = schedule(rest == 0 ? TICK_NANOS : parts.untilNext(rest));
+            countAsBusy(rest == 0);
+            int busyGroups = parts.node.shared().busyGroups.get();
+            protocol.busyGroups(busyGroups);
+            tick.accept(due);
+            Loop.Timer next = schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
             resting = rest == 0 ? null : next;
         }
+    }
+
+    private void countAsBusy(boolean busy) {
+        if (busy != countsAsBusy) {
+            countsAsBusy = busy;
+            parts.node.shared().busyGroups.addAndGet(busy ? 1 : -1);
+        }
+    }
+
+    private long busyTickNanos(int busyGroups) {
+        long joined = Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS;
+        if (joined <= TICK_NANOS || !parts.rests() || !ElectionTurn.isPbft(protocol.status())) {
+            return TICK_NANOS;
+        }
+        long untilDeadline = untilDeadline();
+        return untilDeadline > 0 && untilDeadline < joined ? TICK_NANOS : parts.untilNext(joined);
     }
 
     /** A timer of the state machine or of a session is work, so it ends the wait of an idle replica. */

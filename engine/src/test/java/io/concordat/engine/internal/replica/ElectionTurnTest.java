@@ -33,9 +33,9 @@ class ElectionTurnTest {
     @Test
     void anIdlePbftReplicaBetweenViewsQueuesAgainAfterItsTurn() {
         Protocol.Status left = new Protocol.Status(Protocol.Role.BACKUP, 1, 0, 0, 1, Hash.ZERO, 1, "", false);
-        assertThat(replicas.get(0).permits(9 * SECOND, left, true)).isTrue();
-        assertThat(replicas.get(0).permits(10 * SECOND, left, true)).isFalse();
-        assertThat(replicas.get(0).permits(11 * SECOND, left, false)).isTrue();
+        assertThat(replicas.get(0).permits(59 * SECOND, left, true)).isTrue();
+        assertThat(replicas.get(0).permits(60 * SECOND, left, true)).isFalse();
+        assertThat(replicas.get(0).permits(61 * SECOND, left, false)).isTrue();
     }
 
     @Test
@@ -48,11 +48,26 @@ class ElectionTurnTest {
 
     @Test
     void aPbftReplicaThatCannotSleepGivesWayAndTicksOnUntilItHasSlept() {
-        assertThat(backupTicks(0, 10, true)).isTrue();
-        assertThat(granted).containsExactly(FIRST_WAITING);
         assertThat(backupTicks(0, 60, true)).isTrue();
+        assertThat(granted).containsExactly(FIRST_WAITING);
+        assertThat(backupTicks(0, 200, true)).isTrue();
         replicas.get(0).slept();
-        assertThat(backupTicks(0, 61, true)).isFalse();
+        assertThat(backupTicks(0, 201, true)).isFalse();
+    }
+
+    @Test
+    void aPbftReplicaFollowsAnAwakePeerOnceAndTheQueueWaitsForIt() {
+        Protocol.Status left = new Protocol.Status(Protocol.Role.BACKUP, 1, 0, 0, 1, Hash.ZERO, 1, "", false);
+        ElectionTurn follower = replicas.get(FIRST_WAITING + 1);
+        follower.peerIsAwake(SECOND, left);
+        assertThat(follower.permits(SECOND, left, true)).isTrue();
+        replicas.get(0).release();
+        assertThat(granted).isEmpty();
+
+        assertThat(follower.permits(61 * SECOND, left, true)).isFalse();
+        assertThat(granted).containsExactly(FIRST_WAITING);
+        follower.peerIsAwake(62 * SECOND, left);
+        assertThat(follower.permits(62 * SECOND, left, true)).isFalse();
     }
 
     @BeforeEach

@@ -1,0 +1,166 @@
+package io.concordat.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.client.Administration;
+import io.concordat.client.ClientSession;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** More groups than a node has turns. */
+class ElectionTurnsTest {
+    private static final int SOME = 110;
+    /** So many that one is left that has a turn on no member. */
+    private static final int MANY = 160;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void theOtherMembersStayReadyWhenOneThatLeadsNothingRestarts(String protocol) {
+        CrowdedCluster cluster = new CrowdedCluster(protocol, SOME, Map.of());
+        cluster.millisUntilReady();
+        cluster.member(3).crash();
+        cluster.pass(2_000);
+        cluster.millisUntilReady();
+        cluster.pass(6_000);
+
+        cluster.member(3).start();
+
+        assertThat(cluster.mostNotReady(6, 1, 2)).as("groups with a condition").isZero();
+    }
+
+    @Test
+    void aPrimaryThatWaitsForItsTurnOrdersAForwardedRequest() {
+        CrowdedCluster cluster = new CrowdedCluster("pbft", MANY, Map.of());
+        int group = cluster.waitingGroup();
+        cluster.world.network.link(cluster.clientMachine(), 1).faults().cut = true;
+
+        assertThat(cluster.await(cluster.submit(group, ""))).isInstanceOf(Outcome.Reply.class);
+
+        assertThat(cluster.member(2).term(group)).as("view").isZero();
+    }
+
+    @Test
+    void aPrimaryThatNeedsNoTurnOrdersAForwardedRequest() {
+        CrowdedCluster cluster = new CrowdedCluster("pbft", 10, Map.of());
+        cluster.pass(5_000);
+        cluster.world.network.link(cluster.clientMachine(), 1).faults().cut = true;
+
+        assertThat(cluster.await(cluster.submit(9, ""))).isInstanceOf(Outcome.Reply.class);
+
+        assertThat(cluster.member(2).term(9)).as("view").isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, MANY})
+    void aSnapshotAtABackupDoesNotWaitForTheTurnOfThePrimary(int groups) {
+        CrowdedCluster cluster = new CrowdedCluster("pbft", groups, Map.of());
+        int group = cluster.waitingGroup();
+
+        CompletableFuture<Long> saved =
+                Administration.through(cluster.client(group)).saveSnapshot(2, CrowdedCluster.LONG);
+
+        assertThat(cluster.millisUntil("it is saved", saved::isDone)).isLessThan(3_000);
+        assertThat(saved).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300})
+    void aTimerNeedsNoTurnHoweverLongItsCommandTook(int commandMillis) {
+        CrowdedCluster cluster = new CrowdedCluster("pbft", MANY, Map.of());
+        int group = cluster.waitingGroup();
+        cluster.slowMachine(group, commandMillis);
+        ClientSession session =
+                cluster.await(cluster.client(group).openSession(Duration.ofSeconds(60), CrowdedCluster.LONG));
+
+        cluster.await(session.submit(Bytes.utf8("2000"), CrowdedCluster.LONG));
+
+        assertThat(cluster.millisUntil("the timer runs", () -> cluster.expiredAt[group] > 0))
+                .isLessThan(3_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300})
+    void aTimerNeedsNoTurnHoweverLongItsReplayTook(int replayMillis) {
+        CrowdedCluster cluster = new CrowdedCluster("pbft", MANY, Map.of());
+        List<Integer> groups = IntStream.range(MANY - 16, MANY).boxed().toList();
+        cluster.pass(500);
+        groups.stream().map(group -> cluster.submit(group, "3000")).toList().forEach(cluster::await);
+        cluster.pass(300);
+        cluster.members.forEach(CrowdedCluster.Member::crash);
+        cluster.pass(100);
+        groups.forEach(group -> cluster.slowMachine(group, replayMillis));
+
+        cluster.members.forEach(CrowdedCluster.Member::start);
+
+        assertThat(cluster.millisUntil(
+                        "the timers run", () -> groups.stream().allMatch(group -> cluster.expiredAt[group] > 0)))
+                .isLessThan(7_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aTimerRunsAfterARestartWhenNoEntryFollowsTheSnapshot(String protocol) {
+        CrowdedCluster cluster = new CrowdedCluster(protocol, 2, Map.of("pbft.checkpoint-interval", "8"));
+        cluster.millisUntilReady();
+        cluster.await(cluster.submit(1, "10000"));
+        Administration administration = Administration.through(cluster.client(1));
+        cluster.members.stream()
+                .map(member -> administration.saveSnapshot(member.number, CrowdedCluster.LONG))
+                .toList()
+                .forEach(cluster::await);
+        cluster.pass(1_000);
+        cluster.members.forEach(CrowdedCluster.Member::crash);
+        cluster.pass(100);
+        assertThat(cluster.expiredAt[1]).isZero();
+
+        cluster.members.forEach(CrowdedCluster.Member::start);
+
+        assertThat(cluster.millisUntil("the timer runs", () -> cluster.expiredAt[1] > 0))
+                .isLessThan(15_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void raftGroupsFindLeadersSoonWithAndWithoutLeases(boolean lease) {
+        CrowdedCluster cluster =
+                new CrowdedCluster("raft", SOME, Map.of("raft.lease", "" + lease, "raft.max-clock-drift", "50000"));
+
+        assertThat(cluster.millisUntilReady()).isLessThan(15_000);
+    }
+
+    @Test
+    void aRaftGroupThatAClientAsksForNeedsNoTurn() {
+        CrowdedCluster cluster = new CrowdedCluster("raft", MANY, Map.of());
+        int group = cluster.waitingGroup();
+
+        assertThat(cluster.millisUntil("it answers", cluster.submit(group, "")::isDone))
+                .isLessThan(3_000);
+    }
+
+    @Test
+    void raftGroupsReplaceASilentLeaderWhenOnlyOneFollowerCanWin() {
+        CrowdedCluster cluster = new CrowdedCluster("raft", SOME, Map.of());
+        cluster.millisUntilReady();
+        cluster.member(3).crash();
+        cluster.pass(2_000);
+        cluster.millisUntilReady();
+        cluster.member(1).process.end();
+        cluster.world.network.powerLost(1);
+
+        cluster.member(3).start();
+        cluster.pass(2_000);
+
+        assertThat(cluster.millisUntilReady()).isLessThan(20_000);
+        assertThat(IntStream.range(0, SOME)
+                        .map(group -> cluster.member(3).host.status(group).leader()))
+                .doesNotContain(0, 1);
+    }
+}
