@@ -6,8 +6,10 @@ import io.concordat.services.ServiceCatalog;
 import io.concordat.services.counter.CounterClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 
 /** For many-groups.sh: a member, or a client, of a cluster whose groups g1, g2 and so on hold counters. */
@@ -20,7 +22,7 @@ public final class ManyGroups {
         if (args[0].equals("member")) {
             member(directory, groups);
         } else {
-            add(directory, groups, Long.parseLong(args[3]));
+            client(directory, groups);
         }
     }
 
@@ -40,24 +42,37 @@ public final class ManyGroups {
         }
     }
 
-    /** Adds 1 to a counter in each group, and fails unless all then hold {@code expected}. */
-    private static void add(Path cluster, int groups, long expected) {
+    /** For each line of its input, adds 1 to a counter in each group and prints "added". It stays connected between. */
+    private static void client(Path cluster, int groups) {
         try (ConcordatClient client = ConcordatClient.connect(
                 cluster.resolve("client.toml"), cluster.resolve("cluster.toml"), Duration.ofSeconds(90))) {
-            List<CompletableFuture<CounterClient.CounterResult>> sums = new ArrayList<>();
-            int answered = 0;
-            for (int group = 0; group <= groups; group++) {
-                sums.add(CounterClient.of(client.group(group == 0 ? "main" : "g" + group)).add("n", 1));
-                // The load rises slowly, because the members have not run this code yet.
-                while (sums.size() - answered > Math.min(AT_ONCE, group / 10)) {
-                    sums.get(answered++).join();
-                }
+            client.setSessionTimeToLive(Duration.ofHours(1));
+            Scanner input = new Scanner(System.in);
+            while (input.hasNextLong()) {
+                add(client, groups, input.nextLong());
+                System.out.println("added");
             }
-            for (int group = 0; group <= groups; group++) {
-                long sum = sums.get(group).join().orThrow();
-                if (sum != expected) {
-                    throw new IllegalStateException("group " + group + " holds " + sum + ", not " + expected);
-                }
+        }
+    }
+
+    /** Fails unless all counters then hold {@code expected}. */
+    private static void add(ConcordatClient client, int groups, long expected) {
+        List<CompletableFuture<CounterClient.CounterResult>> sums = new ArrayList<>();
+        int answered = 0;
+        for (int group = 0; group <= groups; group++) {
+            sums.add(CounterClient.of(client.group(group == 0 ? "main" : "g" + group)).add("n", 1));
+            // The load rises slowly, because the members have not run this code yet.
+            while (sums.size() - answered > Math.min(AT_ONCE, group / 10)) {
+                sums.get(answered++).join();
+            }
+            if (group % 100 == 99) {
+                System.err.println(Instant.now() + " " + answered + " groups have answered");
+            }
+        }
+        for (int group = 0; group <= groups; group++) {
+            long sum = sums.get(group).join().orThrow();
+            if (sum != expected) {
+                throw new IllegalStateException("group " + group + " holds " + sum + ", not " + expected);
             }
         }
     }

@@ -4,7 +4,7 @@
 #   [PROTOCOL=pbft] [MOST_GROUPS=1000] acceptance/many-groups.sh [SCALE]
 . "$(dirname "$0")/lib.sh"
 PIDS=()
-trap 'kill -9 ${PIDS[@]+"${PIDS[@]}"} 2> /dev/null; tidy_up' EXIT
+trap 'kill -9 ${PIDS[@]+"${PIDS[@]}"} ${CLIENT_PID:-} 2> /dev/null; tidy_up' EXIT
 SECONDS_EACH=$(scaled 60 10)
 MOST=${MOST_GROUPS:-$(scaled 1000 100)}
 NODES=$([ "${PROTOCOL:-raft}" = pbft ] && echo 4 || echo 3)
@@ -21,7 +21,7 @@ start() {
   "$CONCORDAT" init "$DIR" --protocol "${PROTOCOL:-raft}" --base-port "$(free_base_port)" --set jvm.heap=2GiB \
     ${names:+--set "groups=$names"} "${@:2}" > /dev/null || return 1
   for node in $(seq "$NODES"); do
-    java -Xmx2g -cp "$CLASSES" ManyGroups member "$DIR/node-$node" $(($1 - 1)) > "$STATE/$1-$node.log" 2>&1 &
+    java -Xmx2g ${CONCORDAT_NODE_OPTIONS:-} -cp "$CLASSES" ManyGroups member "$DIR/node-$node" $(($1 - 1)) > "$STATE/$1-$node.log" 2>&1 &
     PIDS[node]=$!
   done
   SECONDS=0
@@ -29,16 +29,22 @@ start() {
     [ "$SECONDS" -lt 300 ] && kill -0 "${PIDS[@]}" || return 1
     sleep 1
   done
+  coproc CLIENT { exec java ${BENCH_OPTIONS:-} -cp "$CLASSES" ManyGroups client "$DIR" $(($1 - 1)); }
 }
 
 stop() {
-  kill -9 "${PIDS[@]}" 2> /dev/null
-  wait "${PIDS[@]}" 2> /dev/null
+  local all=("${PIDS[@]}" ${CLIENT_PID:-})
+  kill -9 "${all[@]}" 2> /dev/null
+  wait "${all[@]}" 2> /dev/null
   PIDS=()
 }
 
-# add GROUPS EXPECTED
-add() { java -cp "$CLASSES" ManyGroups client "$DIR" $(($1 - 1)) "$2"; }
+# add EXPECTED
+add() {
+  local said=
+  [ -n "${CLIENT_PID:-}" ] && echo "$1" >&"${CLIENT[1]}" || return 1
+  until [ "$said" = added ]; do read -r said <&"${CLIENT[0]}" || return 1; done
+}
 
 # The nanoseconds that the members have run, without their compilers: an idle JVM warms up for many minutes.
 cpu_nanos() {
@@ -65,20 +71,21 @@ threads() { ls "/proc/${PIDS[2]}/task" | wc -l; }
 await_quiet
 IDLE=()
 for groups in 1 100; do
-  start "$groups" && add "$groups" 1 || { expect "$groups groups serve" false; finish null; }
+  start "$groups" && add 1 || { expect "$groups groups serve" false; finish null; }
   IDLE[groups]=$(idle_percent)
   stop
 done
 expect "100 idle groups take ${IDLE[100]} % of a core, and one ${IDLE[1]} %" awk "BEGIN { exit !(${IDLE[100]} <= 3 * ${IDLE[1]}) }"
 
+spare_few_cores
 # A pause of two heartbeats wakes all groups, and so many cannot all be awake on few cores.
 start "$MOST" --set raft.election-timeout=3s --set pbft.request-timeout=20s \
   || { expect "$MOST groups become ready" false; finish null; }
 READY=$SECONDS
-expect "$MOST groups execute a command" add "$MOST" 1
+expect "$MOST groups execute a command" add 1
 SECONDS_EACH=$(scaled 30 5)
 FIGURES="\"groups\":$MOST,\"readySeconds\":$READY,\"idlePercent\":$(idle_percent),\"threads\":$(threads),\"liveMiB\":$(live_mib)"
 kill -9 "${PIDS[1]}"
-expect "and another one after a member was killed" add "$MOST" 2
+expect "and another one after a member was killed" add 2
 stop
 finish "{\"idlePercent\":{\"one\":${IDLE[1]},\"hundred\":${IDLE[100]}},\"most\":{$FIGURES}}"

@@ -128,8 +128,8 @@ public final class ConcordatClient implements AutoCloseable {
 
     /**
      * Sets the time to live of the sessions that groups open from now on; by default it is a minute. An idle session is
-     * renewed three times in it, and each renewal is a log entry that wakes the group. So a client of hundreds of groups
-     * needs a longer time. After a crash of the program its sessions stay for so long. Locks have their own sessions.
+     * renewed three times in it, and each renewal is a log entry that wakes the group. So a client of many groups needs
+     * a longer time. After a crash of the program its sessions stay for so long. Locks have their own sessions.
      *
      * @param timeToLive the cluster shortens it to {@code limits.session-life-seconds}
      * @throws IllegalArgumentException if it is less than a second

@@ -72,7 +72,7 @@ public final class StatusCommand extends ClientCommand {
     private static Report ask(ClientOptions group) {
         try (ClusterConnection connection = group.connect()) {
             ClusterStatus status = ClusterStatus.ask(connection, group.timeout());
-            return new Report(status, evidence(connection, status));
+            return new Report(status, evidence(group.group(), connection, status));
         }
     }
 
@@ -89,7 +89,7 @@ public final class StatusCommand extends ClientCommand {
     }
 
     /** How many pieces of evidence each node that answers keeps. */
-    private static Map<Integer, Integer> evidence(ClusterConnection connection, ClusterStatus status) {
+    private static Map<Integer, Integer> evidence(String group, ClusterConnection connection, ClusterStatus status) {
         Map<Integer, CompletableFuture<List<Bytes>>> asked = new TreeMap<>();
         status.answers().forEach((node, answer) -> {
             if (answer.status() != null) {
@@ -101,7 +101,7 @@ public final class StatusCommand extends ClientCommand {
             try {
                 found.put(node, ClientOptions.await(future, PROOF_WAIT).size());
             } catch (CommandFailed e) {
-                Output.say("node " + node + " did not return its evidence: " + e.getMessage());
+                Output.say("node " + node + " did not return its evidence of group " + group + ": " + e.getMessage());
             }
         });
         return found;
