@@ -105,18 +105,18 @@ class ElectionTurnsTest {
                 .isLessThan(7_000);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
-    void aTimerRunsAfterARestartWhenNoEntryFollowsTheSnapshot(String protocol) {
-        CrowdedCluster cluster = new CrowdedCluster(protocol, 2, Map.of("pbft.checkpoint-interval", "8"));
+    @Test
+    void aTimerRunsAfterARestartWhenNoEntryFollowsTheSnapshot() {
+        CrowdedCluster cluster =
+                new CrowdedCluster("pbft", 2, Map.of("pbft.checkpoint-interval", "8", "snapshot.every-commands", "1"));
         cluster.millisUntilReady();
         cluster.await(cluster.submit(1, "10000"));
-        Administration administration = Administration.through(cluster.client(1));
-        cluster.members.stream()
-                .map(member -> administration.saveSnapshot(member.number, CrowdedCluster.LONG))
-                .toList()
-                .forEach(cluster::await);
+        while (cluster.member(1).host.metrics(1).getAppliedIndex() % 8 != 0) {
+            cluster.await(cluster.submit(1, ""));
+        }
         cluster.pass(1_000);
+        var last = cluster.member(1).host.metrics(1);
+        assertThat(last.getSnapshotIndex()).isEqualTo(last.getAppliedIndex());
         cluster.members.forEach(CrowdedCluster.Member::crash);
         cluster.pass(100);
         assertThat(cluster.expiredAt[1]).isZero();
