@@ -172,7 +172,9 @@ final class ViewChanger {
         } else if (abandoned()) {
             return primary + "has left it";
         } else if (core.now() >= suspectAt) {
-            return primary + (tooSlow ? "orders requests too slowly" : "has closed its connections or restarted");
+            return tooSlow
+                    ? primary + "orders requests too slowly"
+                    : "the connection to " + primary + "was closed, or that node has restarted";
         }
         return oldestRequestSince != Long.MAX_VALUE && core.now() - oldestRequestSince > requestTimeout()
                 ? primary + "let a request wait for " + requestTimeout() / 1_000_000 + " ms"
