@@ -49,7 +49,7 @@ whole_again() {
 round() {
   local dir=$1 times=$2 harm=$3 i bench out="$WORK/bench"
   "$CONCORDAT" bench --cluster "$dir" --service counter --sessions 4 --outstanding 64 --warmup 1s \
-    --duration "$((times * 7))s" -o json > "$out" 2>&2 &
+    --duration "$((times * 7))s" --timeout 60s -o json > "$out" 2>&2 &
   bench=$!
   sleep 2
   for i in $(seq 1 "$times"); do
