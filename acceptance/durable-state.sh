@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Members with a heap of 256 MiB keep 2 GiB in the RocksDB store of the examples, under Raft and PBFT. While it grows, the leader is
-# killed, then another member for so long that it needs the whole store, then all at once. Each command is executed once. A new
+# killed, then all at once, then a member for so long that it fetches the whole store under load. Each command is executed once. A new
 # member gets the store and votes. A restart takes at most 1.5 times as long as at a tenth of the size. At that tenth, a backup is
 # restored, and its member is recovered. A member without its store is refused. PARTS chooses some of "raft pbft". Needs 15 GB of disk.
 . "$(dirname "$0")/lib.sh"
@@ -39,9 +39,9 @@ stop() {
   done
 }
 
-# printed NAME PATTERN: waits until that process has printed it, for at most 4 minutes
+# printed NAME PATTERN: waits until that process has printed it, for at most 8 minutes
 printed() {
-  local deadline=$((SECONDS + 240))
+  local deadline=$((SECONDS + 480))
   until grep -q "$2" "$1.out"; do
     kill -0 "${PIDS[$1]}" 2> /dev/null && [ "$SECONDS" -lt "$deadline" ] || { grep -q "$2" "$1.out"; return; }
     sleep 0.1
@@ -112,9 +112,9 @@ grows() {
   start "$dir"/node-?
   printed "$dir/load" '^bytes ' && ready "$dir"/node-? || return 1
   stop "$dir/load" "$away"
-  load "$dir" $((SMALL + 4 * step)) "$LARGE" || return 1
+  load "$dir" $((SMALL + 4 * step)) $((SMALL + 7 * step)) || return 1
   start "$away"
-  ready "$away"
+  load "$dir" $((SMALL + 7 * step)) "$LARGE" && ready "$away"
 }
 
 joins() {
@@ -122,7 +122,7 @@ joins() {
   token=$("$CONCORDAT" member add --host 127.0.0.1 --cluster "$1" --timeout 60s) \
     && "$CONCORDAT" join "$token" "$1/node-$2" --no-start --set jvm.heap=256MiB || return 1
   start "$1/node-$2"
-  ready "$1/node-$2" && "$CONCORDAT" member promote "$2" --cluster "$1" --timeout 180s
+  ready "$1/node-$2" && "$CONCORDAT" member promote "$2" --cluster "$1" --timeout 480s
 }
 
 refused_without_store() {

@@ -63,6 +63,7 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
 
         private final ArrayDeque<MarkedSnapshot> snapshots = new ArrayDeque<>();
         private final long maxBytes;
+        private long storeBytes;
 
         /** {@code appended}: bytes that this incarnation had appended to the log when the snapshot was marked. */
         private record MarkedSnapshot(LogTail at, long appended) {}
@@ -79,6 +80,16 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
             snapshots.addLast(new MarkedSnapshot(position, appended));
         }
 
+        /**
+         * As above, and a durable store in the snapshot raises the bound to its size. A transfer takes the longer the
+         * larger the store is, so under a fixed bound a member would fetch a large one again and again.
+         */
+        public void marked(SnapshotMark mark, long appended) {
+            SnapshotMark.SnapshotId id = mark.id();
+            storeBytes = id.bytes() - (long) id.chunks() * SnapshotMark.SnapshotId.CHUNK_BYTES;
+            marked(id.position(), appended);
+        }
+
         /** An installed snapshot has replaced log and state. */
         public void restarted(LogTail position, long appended) {
             snapshots.clear();
@@ -91,9 +102,10 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
          */
         public LogTail choose(LogTail boundary, long needed, long appended) {
             LogTail chosen = boundary;
+            long bound = Math.max(maxBytes, storeBytes);
             while (snapshots.size() > 1) {
                 MarkedSnapshot oldest = snapshots.getFirst();
-                boolean bearable = appended - oldest.appended() < maxBytes && snapshots.size() <= MAX;
+                boolean bearable = appended - oldest.appended() < bound && snapshots.size() <= MAX;
                 if (oldest.at().index() > needed && bearable) {
                     break;
                 }

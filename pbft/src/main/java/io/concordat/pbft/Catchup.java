@@ -71,8 +71,6 @@ final class Catchup {
         private long servedNext;
 
         private long servedAt;
-        /** The index of the snapshot that it was offered. */
-        private long offered;
         /** Empty slots that were proposed for it since {@code emptySlotsSince}. */
         private int emptySlots;
         /** When the votes for a slot are sent to it again. */
@@ -212,13 +210,13 @@ final class Catchup {
     }
 
     /**
-     * The last slot that all replicas in contact have executed, or will have when they have installed the snapshot that
-     * they were offered. The log after it is kept for them.
+     * The last slot that all replicas in contact have executed. The log after it is kept for them, also for one that
+     * was offered a snapshot: it may be fetching any of the earlier offers.
      */
     long neededAfter() {
         return peers.values().stream()
                 .filter(peer -> core.now() - peer.beatAt < core.config.contactNanos())
-                .mapToLong(peer -> Math.max(peer.beat.index(), peer.offered))
+                .mapToLong(peer -> peer.beat.index())
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
@@ -415,7 +413,6 @@ final class Catchup {
         if (from <= compaction.boundary()) {
             Offer offer = compaction.offer();
             if (offer != null) {
-                peer.offered = offer.index();
                 core.out.send(to, offer);
             }
             return;

@@ -275,7 +275,7 @@ final class StateTransfer {
                         "the snapshot at " + mark.index() + " differs from what a quorum has signed: " + error));
                 return 0;
             }
-            retention.marked(mark.id().position(), appended);
+            retention.marked(mark, appended);
             LogTail next = retention.choose(boundary, needed.getAsLong(), appended);
             write(next, mark, known);
             if (next.index() > boundary.index()) {

@@ -133,6 +133,25 @@ class StateTransferTest {
     }
 
     @Test
+    void oneTransferIsEnoughAlthoughTheOthersTakeNewSnapshotsMeanwhile() {
+        TestGroup group = SnapshotScenes.oneIsFarBehind();
+        TestMember four = group.member(4);
+        four.autoFetch = false;
+        four.start();
+        group.pass(3_000);
+        for (int i = 0; i < 4; i++) {
+            group.requests(100);
+            group.pass(4_000);
+        }
+        assertThat(four.installs).hasSize(1);
+        four.fetch(four.installs.get(0));
+        group.pass(20_000);
+        assertThat(four.installs).hasSize(1);
+        assertThat(four.executed()).isGreaterThanOrEqualTo(801);
+        assertThat(group.equal()).isTrue();
+    }
+
+    @Test
     void P52_aViewChangeDuringTheTransferIsEnteredAndItsSlotsAreVotedForAfterwards() {
         TestGroup group = SnapshotScenes.oneIsFarBehind();
         TestMember four = group.member(4);

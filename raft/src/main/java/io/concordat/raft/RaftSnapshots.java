@@ -51,7 +51,7 @@ final class RaftSnapshots {
                 "a snapshot of entry %d of term %d, which the log does not hold",
                 mark.index(),
                 mark.id().term());
-        retention.marked(mark.id().position(), log.appendedBytes());
+        retention.marked(mark, log.appendedBytes());
         long needed = Math.min(keptAfter, core.role().neededAfter());
         LogTail boundary = retention.choose(log.boundary(), needed, log.appendedBytes());
         log.compact(boundary, mark);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Hash;
+import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
@@ -14,6 +15,7 @@ import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.ProtocolStart.TermRun;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.raft.RaftLog.TermIndex;
 import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.InstallSnapshot;
@@ -126,6 +128,30 @@ class CompactionRulesTest {
         assertThat(boundaries.get(7).index()).isEqualTo(40);
         assertThat(boundaries.get(13).index()).as("needed, within the bound").isEqualTo(40);
         assertThat(boundaries.get(19).index()).as("beyond the bound").isEqualTo(100);
+    }
+
+    @Test
+    void aDurableStoreRaisesTheBoundToItsSize() {
+        assertThat(boundaryAfterTwentyMebibytesOfLog(31L << 20, 1)).isEqualTo(1);
+        assertThat(boundaryAfterTwentyMebibytesOfLog(11L << 20, 1)).isEqualTo(10);
+    }
+
+    @Test
+    void aStateInTheHeapDoesNotRaiseTheBound() {
+        assertThat(boundaryAfterTwentyMebibytesOfLog(31L << 20, 31)).isEqualTo(19);
+    }
+
+    /** A follower fetches the first of twenty snapshots. */
+    private static long boundaryAfterTwentyMebibytesOfLog(long snapshotBytes, int chunks) {
+        Membership members = leftBehind(10).at(1).takeSnapshot().membership();
+        LogStart.Retention retention = new LogStart.Retention(1_000);
+        LogTail boundary = LogTail.EMPTY;
+        for (long i = 1; i <= 20; i++) {
+            SnapshotId id = new SnapshotId(i, 1, Hash.ZERO, Hash.ZERO, Hash.ZERO, snapshotBytes, chunks);
+            retention.marked(new SnapshotMark(id, members, 0), i << 20);
+            boundary = retention.choose(boundary, 1, i << 20);
+        }
+        return boundary.index();
     }
 
     @Test

@@ -93,7 +93,8 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, BYTES, "snapshot.transfer-rate", "64MiB", "1 to 64GiB")
                     .means("Bytes of snapshots fetched per second at most, by each group of a node."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.trailing-log", "256MiB", "1 to 64GiB")
-                    .means("Log kept before the newest snapshot for members in contact that still need it."),
+                    .means("Log kept before the newest snapshot for members in contact that still need it."
+                            + " A larger durable store raises this to its size."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes", "256MiB", "1MiB to 64GiB")
                     .means("Memory that a group's state may take by estimate: 160 bytes an entry and its content."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
