@@ -85,6 +85,10 @@ READY=$SECONDS
 expect "$MOST groups execute a command" add 1
 SECONDS_EACH=$(scaled 30 5)
 FIGURES="\"groups\":$MOST,\"readySeconds\":$READY,\"idlePercent\":$(idle_percent),\"threads\":$(threads),\"liveMiB\":$(live_mib)"
+SECONDS=0
+"$CONCORDAT" status --cluster "$DIR" -o json > "$STATE/status.json"
+FIGURES="$FIGURES,\"statusSeconds\":$SECONDS"
+expect "status reaches all their members" test "$(jq -s 'map(select(.reachable)) | length' "$STATE/status.json")" = $((MOST * NODES))
 kill -9 "${PIDS[1]}"
 expect "and another one after a member was killed" add 2
 stop

@@ -2,7 +2,6 @@ package io.concordat.cli;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterChanges;
@@ -14,6 +13,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.ConnectionPool;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.internal.ClusterLink;
 import java.nio.file.Files;
@@ -56,8 +56,8 @@ public final class ClientOptions {
     private Duration timeout = Duration.ofSeconds(5);
 
     private boolean admin;
-    /** Null if the connection starts from the file beside cluster.toml. */
-    private @Nullable EpochHistory history;
+    /** Null unless these options are one of {@link #eachGroup}. */
+    private @Nullable ConnectionPool pool;
 
     public Duration timeout() {
         return timeout;
@@ -75,16 +75,18 @@ public final class ClientOptions {
     }
 
     /** These options once for each of {@link #groups}, with the members and groups that are in force. */
-    public List<ClientOptions> eachGroup() {
+    public GroupOptions eachGroup() {
         try (ClusterConnection connection = ofFirstGroup().connect()) {
             refresh(connection, timeout);
+            List<String> names = groups(connection.present());
+            ConnectionPool shared = new ConnectionPool(connection.cluster(), connection.client().history(), readIdentity());
             List<ClientOptions> all = new ArrayList<>();
-            for (String name : groups(connection.present())) {
+            for (String name : names) {
                 ClientOptions one = copy(name, admin);
-                one.history = connection.client().history();
+                one.pool = shared;
                 all.add(one);
             }
-            return all;
+            return new GroupOptions(all, shared);
         }
     }
 
@@ -115,12 +117,17 @@ public final class ClientOptions {
     }
 
     public ClusterConnection connect() {
+        if (pool != null) {
+            return pool.connect(group());
+        }
         Path directory = directory();
         ClusterFile facts = ClusterFile.read(directory.resolve(ClusterFile.NAME));
-        ClientFile identity = ClientFile.read(admin ? directory.resolve(ClientFile.ADMIN) : identity(directory));
-        return history == null
-                ? ClusterConnection.open(directory, facts, identity, group())
-                : ClusterConnection.open(facts, history, identity, group());
+        return ClusterConnection.open(directory, facts, readIdentity(), group());
+    }
+
+    private ClientFile readIdentity() {
+        Path directory = directory();
+        return ClientFile.read(admin ? directory.resolve(ClientFile.ADMIN) : identity(directory));
     }
 
     /** With the administrator's key. */
@@ -138,7 +145,7 @@ public final class ClientOptions {
     /** Fails unless {@code node} is a voter or a learner. It may have been added since the last command. */
     public int member(ClusterConnection connection, int node) {
         List<Integer> members = connection.client().allMembers();
-        if (!members.contains(node) && history == null) {
+        if (!members.contains(node) && pool == null) {
             try (ClusterConnection first = ofFirstGroup().connect()) {
                 refresh(first, timeout);
                 members = first.client().allMembers();

@@ -235,6 +235,13 @@ final class ClientResources {
                 epochs);
     }
 
+    /** Needs one {@link #release}. */
+    void retain() {
+        synchronized (SHARED) {
+            users++;
+        }
+    }
+
     void release() {
         synchronized (SHARED) {
             if (--users > 0) {

@@ -26,16 +26,29 @@ public final class ClusterConnection implements AutoCloseable {
     private final ClientResources resources;
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor(ClusterConnection::callbackThread);
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final Runnable closing;
+    private final Runnable ended;
 
     private ClusterConnection(KnownCluster known, ClientFile identity, String group) {
         this.cluster = known.first();
         this.resources = new ClientResources(known, identity, 1);
+        this.closing = () -> {};
+        this.ended = () -> {};
         try {
             this.client = resources.newClient(resources.groupNumber(group), resources.newConnections(), callbacks);
         } catch (RuntimeException e) {
             resources.release();
             throw e;
         }
+    }
+
+    /** Releases {@code resources} when it is closed, and leaves {@code sockets} open for another group. */
+    ClusterConnection(ClientResources resources, int group, SharedConnections sockets, Runnable ended) {
+        this.cluster = resources.first();
+        this.resources = resources;
+        this.client = resources.newClient(group, sockets, callbacks);
+        this.closing = () -> sockets.retire(group);
+        this.ended = ended;
     }
 
     /** Connects with the first request. One thread completes all futures, so callbacks must not block. */
@@ -46,12 +59,6 @@ public final class ClusterConnection implements AutoCloseable {
     /** As above. It starts from the file {@code epochs} in {@code directory}, and keeps that up to date if it can. */
     public static ClusterConnection open(Path directory, ClusterFile cluster, ClientFile identity, String group) {
         return new ClusterConnection(KnownCluster.in(directory, cluster), identity, group);
-    }
-
-    /** As above, from epochs that are verified already. No file is read or written. */
-    @SuppressWarnings("exports") // for the other modules of Concordat
-    public static ClusterConnection open(ClusterFile first, EpochHistory history, ClientFile identity, String group) {
-        return new ClusterConnection(new KnownCluster(first, history, null), identity, group);
     }
 
     public static Thread callbackThread(Runnable task) {
@@ -82,7 +89,9 @@ public final class ClusterConnection implements AutoCloseable {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
+            closing.run();
             ClientShutdown.closeAll(List.of(client));
+            ended.run();
             resources.release();
             callbacks.shutdown();
         }

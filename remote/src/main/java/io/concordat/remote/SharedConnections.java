@@ -22,6 +22,7 @@ final class SharedConnections {
     private final ClientDialer network;
     private final Map<Integer, Wire> byNode = new HashMap<>();
     private final Set<Integer> groups = new TreeSet<>();
+    private final Set<Integer> retired = new TreeSet<>();
 
     SharedConnections(ClientDialer network) {
         this.network = network;
@@ -29,6 +30,15 @@ final class SharedConnections {
 
     synchronized boolean hasRoom() {
         return groups.size() < GROUPS;
+    }
+
+    /** The client of this group is about to close. It needs no more events, so the connections stay open for others. */
+    synchronized void retire(int group) {
+        retired.add(group);
+    }
+
+    synchronized boolean hasServed(int group) {
+        return retired.contains(group);
     }
 
     /** Closing the result leaves the network open. */
@@ -66,7 +76,7 @@ final class SharedConnections {
         groups.remove(group);
         for (Wire wire : List.copyOf(byNode.values())) {
             wire.listeners.remove(group);
-            if (groups.isEmpty()) {
+            if (groups.isEmpty() && !hasServed(group)) {
                 wire.cut();
             }
         }
@@ -134,7 +144,7 @@ final class SharedConnections {
 
                 @Override
                 public void close() {
-                    if (used) {
+                    if (used && !hasServed(group)) {
                         cut();
                     } else if (listeners.remove(group, listener)) {
                         listener.closed(ErrorCode.CONNECTION_LOST.name(), "closed by this side");

@@ -17,6 +17,7 @@ import io.concordat.files.HostAddress;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.ConnectionPool;
 import io.concordat.services.Services;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
@@ -122,20 +123,26 @@ public final class ClusterCommand {
         }
         Configuration newest = history.configuration();
         ClusterFile first = processes.cluster();
-        for (ClusterFile.GroupEntry group : (newest == null ? first : first.at(newest)).groups()) {
-            try (ClusterConnection connection = ClusterConnection.open(first, history, identity, group.name())) {
-                requireEqualSettings(processes, connection.client());
-                awaitQuery(connection.client(), timeout);
-                processes.members().forEach(node -> awaitJoined(processes, connection.client(), node, timeout));
-            } catch (CommandFailed e) {
-                if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
-                    throw e;
-                }
-                throw new CommandFailed(
-                        ErrorCode.NOT_READY,
-                        "the nodes run, but group " + group.name() + " does not serve: " + e.getMessage(),
-                        "a leader within 30 s");
+        try (ConnectionPool pool = new ConnectionPool(first, history, identity)) {
+            for (ClusterFile.GroupEntry group : (newest == null ? first : first.at(newest)).groups()) {
+                awaitGroup(processes, pool, group.name(), timeout);
             }
+        }
+    }
+
+    private static void awaitGroup(NodeProcesses processes, ConnectionPool pool, String group, Duration timeout) {
+        try (ClusterConnection connection = pool.connect(group)) {
+            requireEqualSettings(processes, connection.client());
+            awaitQuery(connection.client(), timeout);
+            processes.members().forEach(node -> awaitJoined(processes, connection.client(), node, timeout));
+        } catch (CommandFailed e) {
+            if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
+                throw e;
+            }
+            throw new CommandFailed(
+                    ErrorCode.NOT_READY,
+                    "the nodes run, but group " + group + " does not serve: " + e.getMessage(),
+                    "a leader within 30 s");
         }
     }
 

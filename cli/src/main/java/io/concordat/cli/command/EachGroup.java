@@ -2,6 +2,7 @@ package io.concordat.cli.command;
 
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
+import io.concordat.cli.GroupOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,14 +15,19 @@ import java.util.function.Function;
 
 /** Runs an operator's command for the group that was named, or else for all groups. */
 final class EachGroup {
-    /** Groups are asked side by side, so that their timeouts do not add up. Each has connections of its own. */
+    /** Groups are asked side by side, so that their timeouts do not add up. */
     private static final int AT_ONCE = 16;
 
     private EachGroup() {}
 
     /** The results by group, in the order of their numbers. A failure is thrown after all groups were tried. */
     static <T> Map<String, T> run(ClientOptions target, Function<ClientOptions, T> task) {
-        List<ClientOptions> groups = target.eachGroup();
+        try (GroupOptions groups = target.eachGroup()) {
+            return run(groups.each(), task);
+        }
+    }
+
+    private static <T> Map<String, T> run(List<ClientOptions> groups, Function<ClientOptions, T> task) {
         if (groups.size() == 1) {
             return Map.of(groups.get(0).group(), task.apply(groups.get(0)));
         }

@@ -6,6 +6,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
+import io.concordat.cli.GroupOptions;
 import io.concordat.cli.Output;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
@@ -110,18 +111,22 @@ public final class EvidenceCommand {
                 }
                 return all;
             }
-            for (ClientOptions one : target.eachGroup()) {
-                try (ClusterConnection connection = one.connect()) {
-                    ClusterFile.GroupEntry group = connection.refresh().group(one.group());
-                    Collected found = new Collected(
-                            ProofFile.keys(
-                                    connection.cluster(), connection.client().history()),
-                            group);
-                    found.ask(connection, one);
-                    all.add(found);
+            try (GroupOptions groups = target.eachGroup()) {
+                for (ClientOptions one : groups.each()) {
+                    all.add(fromCluster(one));
                 }
             }
             return all;
+        }
+
+        private static Collected fromCluster(ClientOptions group) throws IOException {
+            try (ClusterConnection connection = group.connect()) {
+                Collected found = new Collected(
+                        ProofFile.keys(connection.cluster(), connection.client().history()),
+                        connection.present().group(group.group()));
+                found.ask(connection, group);
+                return found;
+            }
         }
 
         /** Asks all nodes, and reads the directory of a node that does not answer. */

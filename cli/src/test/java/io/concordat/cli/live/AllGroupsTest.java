@@ -10,14 +10,18 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.Ran;
+import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.PortAllocator;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +112,33 @@ class AllGroupsTest {
         nodes.get(0).group("seats").submit(Bytes.EMPTY).join().orThrow();
         assertThat(run("status --group main").exits(0).objects()).hasSize(3);
         assertThat(run("status").exits(7).error().toString()).contains("group seats", "No state has a majority");
+    }
+
+    @Test
+    void manyGroupsAreVisitedOnFewConnections(@TempDir Path through) throws Exception {
+        List<String> groups = IntStream.range(0, 47).mapToObj(n -> "g" + n).toList();
+        Map<String, String> settings = Map.of("groups", String.join(",", groups), "tls", "false");
+        new ClusterInit(home, "raft", 1, List.of("127.0.0.1"), PortAllocator.freeRun(10), settings, false).write();
+        var builder = Concordat.node(home.resolve("node-1"));
+        groups.forEach(group -> builder.host(group, () -> new Seats(1)));
+        nodes.add(builder.start());
+        run("health --timeout 30s").exits(0);
+
+        int port = PortAllocator.freeRun(1);
+        int real = ClusterFile.read(home.resolve("cluster.toml")).node(1).clientPort();
+        Files.copy(home.resolve("client.toml"), through.resolve("client.toml"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.writeString(
+                through.resolve("cluster.toml"),
+                Files.readString(home.resolve("cluster.toml"))
+                        .replace("client-port = " + real, "client-port = " + port));
+        try (SilentProxy proxy = new SilentProxy(port, real, Long.MAX_VALUE)) {
+            assertThat(Ran.json("status", "--timeout", "30s", "--cluster", through.toString())
+                            .exits(0)
+                            .objects())
+                    .hasSize(48)
+                    .allSatisfy(row -> assertThat(row).containsEntry("reachable", true));
+            assertThat(proxy.connections()).isBetween(2, 24);
+        }
     }
 
     @Test

@@ -27,6 +27,11 @@ final class SilentProxy implements AutoCloseable {
         daemon(this::accept);
     }
 
+    /** How many connections it has accepted. */
+    int connections() {
+        return sockets.size() / 2;
+    }
+
     private void accept() {
         try {
             while (true) {
