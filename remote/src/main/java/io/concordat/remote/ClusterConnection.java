@@ -27,13 +27,11 @@ public final class ClusterConnection implements AutoCloseable {
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor(ClusterConnection::callbackThread);
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Runnable closing;
-    private final Runnable ended;
 
     private ClusterConnection(KnownCluster known, ClientFile identity, String group) {
         this.cluster = known.first();
         this.resources = new ClientResources(known, identity, 1);
         this.closing = () -> {};
-        this.ended = () -> {};
         try {
             this.client = resources.newClient(resources.groupNumber(group), resources.newConnections(), callbacks);
         } catch (RuntimeException e) {
@@ -42,13 +40,13 @@ public final class ClusterConnection implements AutoCloseable {
         }
     }
 
-    /** Releases {@code resources} when it is closed, and leaves {@code sockets} open for another group. */
-    ClusterConnection(ClientResources resources, int group, SharedConnections sockets, Runnable ended) {
+    /** Leaves {@code sockets} open for other groups when it is closed. */
+    ClusterConnection(ClientResources resources, int group, SharedConnections sockets) {
         this.cluster = resources.first();
         this.resources = resources;
         this.client = resources.newClient(group, sockets, callbacks);
         this.closing = () -> sockets.retire(group);
-        this.ended = ended;
+        resources.retain();
     }
 
     /** Connects with the first request. One thread completes all futures, so callbacks must not block. */
@@ -91,7 +89,6 @@ public final class ClusterConnection implements AutoCloseable {
         if (closed.compareAndSet(false, true)) {
             closing.run();
             ClientShutdown.closeAll(List.of(client));
-            ended.run();
             resources.release();
             callbacks.shutdown();
         }

@@ -3,16 +3,16 @@ package io.concordat.remote;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * For tools that visit many groups. A connection to a group continues on the sockets of one that was closed, so it
- * needs no handshake. Open connections share no socket, so one that fails does not disturb the others. Thread-safe.
+ * For tools that visit many groups. The connections share threads and sockets, and the sockets stay open for later
+ * ones, so most groups need no handshake. Thread-safe.
  */
 public final class ConnectionPool implements AutoCloseable {
     private final ClientResources resources;
-    private final Deque<SharedConnections> idle = new ArrayDeque<>();
+    private final List<SharedConnections> sockets = new ArrayList<>();
     private boolean closed;
 
     /** {@code history}: epochs that are verified already. No file is read or written. */
@@ -22,34 +22,30 @@ public final class ConnectionPool implements AutoCloseable {
     }
 
     /** As {@link ClusterConnection#open(ClusterFile, ClientFile, String)}. The result may outlive the pool. */
-    public ClusterConnection connect(String group) {
-        int number = resources.groupNumber(group);
-        SharedConnections sockets = take(number);
-        return new ClusterConnection(resources, number, sockets, () -> giveBack(sockets));
-    }
-
-    private synchronized SharedConnections take(int group) {
+    public synchronized ClusterConnection connect(String group) {
         if (closed) {
             throw new IllegalStateException("the pool is closed");
         }
-        resources.retain();
-        SharedConnections last = idle.peekLast();
-        // Late answers for an earlier client of the same group must not reach this one.
-        return last == null || last.hasServed(group) ? resources.newConnections() : idle.removeLast();
+        int number = resources.groupNumber(group);
+        return new ClusterConnection(resources, number, socketsFor(number));
     }
 
-    private synchronized void giveBack(SharedConnections sockets) {
-        idle.addLast(sockets);
+    /** Answers for another client of the same group must not reach the new one. */
+    private SharedConnections socketsFor(int group) {
+        for (SharedConnections each : sockets) {
+            if (each.hasRoom() && !each.hasServed(group)) {
+                return each;
+            }
+        }
+        SharedConnections fresh = resources.newConnections();
+        sockets.add(fresh);
+        return fresh;
     }
 
     @Override
-    public void close() {
-        boolean first;
-        synchronized (this) {
-            first = !closed;
+    public synchronized void close() {
+        if (!closed) {
             closed = true;
-        }
-        if (first) {
             resources.release();
         }
     }

@@ -38,6 +38,10 @@ final class SharedConnections {
     }
 
     synchronized boolean hasServed(int group) {
+        return groups.contains(group) || isRetired(group);
+    }
+
+    private synchronized boolean isRetired(int group) {
         return retired.contains(group);
     }
 
@@ -76,7 +80,7 @@ final class SharedConnections {
         groups.remove(group);
         for (Wire wire : List.copyOf(byNode.values())) {
             wire.listeners.remove(group);
-            if (groups.isEmpty() && !hasServed(group)) {
+            if (groups.isEmpty() && !isRetired(group)) {
                 wire.cut();
             }
         }
@@ -144,7 +148,7 @@ final class SharedConnections {
 
                 @Override
                 public void close() {
-                    if (used && !hasServed(group)) {
+                    if (used && !isRetired(group)) {
                         cut();
                     } else if (listeners.remove(group, listener)) {
                         listener.closed(ErrorCode.CONNECTION_LOST.name(), "closed by this side");

@@ -137,7 +137,7 @@ class AllGroupsTest {
                             .objects())
                     .hasSize(48)
                     .allSatisfy(row -> assertThat(row).containsEntry("reachable", true));
-            assertThat(proxy.connections()).isBetween(2, 24);
+            assertThat(proxy.connections()).isBetween(2, 8);
         }
     }
 
