@@ -15,7 +15,6 @@ EXAMPLE="$ROOT/examples/src/main/java/example"
 mkdir "$WORK/classes" "$WORK/tmp"
 javac -proc:none -d "$WORK/classes" -cp "$PROGRAM_CLASSPATH" \
   "$ROOT/acceptance/DurableState.java" "$EXAMPLE/RocksDbStore.java" "$EXAMPLE/EntryStream.java" || exit 1
-# A killed process leaves RocksDB's library in its temporary directory.
 PROGRAM=(java -Xmx256m -XX:+ExitOnOutOfMemoryError -Djava.io.tmpdir="$WORK/tmp" -cp "$WORK/classes:$PROGRAM_CLASSPATH" DurableState)
 
 log_of() { echo "$STATE/$(basename "$(dirname "$1")")-$(basename "$1").log"; }
@@ -158,6 +157,7 @@ a_run() {
   expect "$protocol: the quorum that needs it continues the count" load "$dir" "$LARGE" $((LARGE + 8))
   expect "$protocol: verify accepts the killed member" "$CONCORDAT" verify "$dir/node-1"
   expect "$protocol: without its store it is refused" refused_without_store "$dir/node-1"
+  expect "$protocol: the kills have left no copy of RocksDB's library" test -z "$(find "$WORK/tmp" -maxdepth 1 -name 'librocksdb*')"
   FIGURES="$FIGURES,\"$protocol\":{\"bytes\":$bytes,\"restartMillis\":$large,\"restartMillisAtATenth\":$small,\"joinSeconds\":$began}"
 }
 

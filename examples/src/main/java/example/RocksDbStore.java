@@ -3,6 +3,7 @@ package example;
 import io.concordat.api.DurableStore;
 import io.concordat.api.StoreDigest;
 import io.concordat.bytes.Bytes;
+import io.concordat.node.RocksDbLibrary;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class RocksDbStore implements DurableStore, Closeable {
     private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
     static {
-        RocksDB.loadLibrary();
+        RocksDbLibrary.load();
     }
 
     // Commands wait while a checkpoint flushes the write buffer, so it is small.

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
@@ -29,7 +30,7 @@ import org.rocksdb.util.Environment;
  * unpacks it into the temporary directory at every start and removes it at exit, so that each killed process leaves
  * 14 MB behind.
  */
-final class NativeLibrary {
+public final class NativeLibrary {
     /** loadLibrary(paths) adds "jni" to a name that has it already, so the file must be called so too. */
     private static final String LOOKED_FOR = "rocksdbjni";
 
@@ -42,9 +43,9 @@ final class NativeLibrary {
 
     /**
      * Loads it, once per class loader, from the first cache that works: a user may have no home, and a file system may
-     * be read-only or mounted noexec. The last cache is in {@code writable}.
+     * be read-only or mounted noexec. The last cache is in {@code writable}, if there is one.
      */
-    static synchronized void load(Path writable) throws StorageException {
+    public static synchronized void load(@Nullable Path writable) throws StorageException {
         if (loaded) {
             return;
         }
@@ -109,7 +110,7 @@ final class NativeLibrary {
         }
     }
 
-    private static List<String> caches(Path writable) {
+    private static List<String> caches(@Nullable Path writable) {
         List<String> caches = new ArrayList<>();
         String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
         if (!xdg.isBlank()) {
@@ -121,7 +122,9 @@ final class NativeLibrary {
             caches.add(home + "/.cache/concordat");
         }
         caches.add(System.getProperty("java.io.tmpdir") + "/concordat-" + System.getProperty("user.name"));
-        caches.add(writable + "/.native");
+        if (writable != null) {
+            caches.add(writable + "/.native");
+        }
         return caches;
     }
 
