@@ -17,7 +17,7 @@ final class SessionControl {
     private static final int IDLE_BYTES = 8 << 10;
 
     private final ClusterClient client;
-    private final long timeToLive;
+    private long timeToLive;
     private long openBy;
     final CompletableFuture<Void> opened = new CompletableFuture<>();
     final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -50,6 +50,13 @@ final class SessionControl {
         this.client = client;
         this.timeToLive = timeToLive;
         this.openBy = openBy;
+    }
+
+    /** The group refuses to open a session with a longer life, and a new epoch may have lowered that limit. */
+    void limitLife(long nanos) {
+        if (!isOpen) {
+            timeToLive = Math.min(timeToLive, nanos);
+        }
     }
 
     /** A command that waits for the session to open has its own deadline. */

@@ -131,7 +131,7 @@ public final class ConcordatClient implements AutoCloseable {
      * renewed three times in it, and each renewal is a log entry that wakes the group. So a client of many groups needs
      * a longer time. After a crash of the program its sessions stay for so long. Locks have their own sessions.
      *
-     * @param timeToLive the cluster shortens it to {@code limits.session-life-seconds}
+     * @param timeToLive is shortened to the cluster's {@code limits.session-life-seconds}
      * @throws IllegalArgumentException if it is less than a second
      */
     public void setSessionTimeToLive(Duration timeToLive) {
