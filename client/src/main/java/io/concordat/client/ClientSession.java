@@ -33,6 +33,9 @@ public final class ClientSession {
     /** An acknowledgement deletes the receipt, which the owner of a session may still want to fetch. */
     private static final long RECEIPT_NANOS = 5_000_000_000L;
 
+    /** The rate at which a PBFT group is expected to agree on commands at least. */
+    private static final long SLOWEST_BYTES_PER_SECOND = 128 << 10;
+
     /** Who uses a session. */
     enum Use {
         /** A caller that has waited for it to open. */
@@ -314,13 +317,24 @@ public final class ClientSession {
                     events.acknowledged(),
                     client::sign);
             int bytes = bundle.encoded().length();
-            inFlight.add(new InFlight(leader, next.first(), next.commands().size(), bytes, giveUpAt(), false));
             bytesInFlight += bytes;
+            long giveUpAt = giveUpAt() + patience();
+            inFlight.add(
+                    new InFlight(leader, next.first(), next.commands().size(), bytes, client.now(), giveUpAt, false));
             flow.sent(bytes);
             pipeline.sent(client.now());
             control.acknowledged();
-            leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt())), id(), next.first());
+            leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first());
         }
+    }
+
+    /**
+     * Under PBFT all members hold a late bundle, and replace a primary that does not order it. One that is sent again
+     * is mostly ordered twice, so large ones get more time.
+     */
+    private long patience() {
+        long longest = client.setup.replies().everyMember() ? 3 * client.setup.timeouts().attempt() : 0;
+        return Math.min(longest, bytesInFlight / SLOWEST_BYTES_PER_SECOND * 1_000_000_000L);
     }
 
     private Frame frame(Bundle bundle, long deadline) {
@@ -376,7 +390,7 @@ public final class ClientSession {
                 if (sent.connection() == from && sent.covers(results.first())) {
                     newest = true;
                     if (!sent.begun()) {
-                        pipeline.answeredAfter(giveUpAt() - sent.giveUpAt());
+                        pipeline.answeredAfter(client.now() - sent.sentAt());
                     }
                 }
             }
@@ -505,6 +519,8 @@ public final class ClientSession {
     void connectionLost(Connection connection) {
         goBack |= inFlight.removeIf(sent -> sent.connection() == connection);
         overdue.removeIf(sent -> sent.connection() == connection);
+        // A member that has restarted holds no bundle.
+        inFlight.replaceAll(sent -> sent.awaitedAtMost(client.setup.timeouts().attempt()));
         control.connectionLost(connection);
         identify();
         pump();
@@ -534,6 +550,7 @@ public final class ClientSession {
 
     void useLimits() {
         Limits limits = client.setup.limits();
+        control.limitLife(limits.sessionLifeNanos());
         submissions.drain(this::enqueue);
         delivery.deliver(window.use(
                 limits,

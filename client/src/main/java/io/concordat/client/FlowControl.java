@@ -114,7 +114,8 @@ final class FlowControl {
      * @param bytes its part of the bytes in flight
      * @param begun whether some of its results have arrived
      */
-    record InFlight(Connection connection, long first, int count, int bytes, long giveUpAt, boolean begun) {
+    record InFlight(
+            Connection connection, long first, int count, int bytes, long sentAt, long giveUpAt, boolean begun) {
         /** How long the rest of an answer may take before the commands are sent again. */
         private static final long REST_NANOS = 20_000_000;
 
@@ -127,7 +128,11 @@ final class FlowControl {
          * session's stored replies have reached their bound; then sending it again acknowledges them.
          */
         InFlight restSoon(long now) {
-            return new InFlight(connection, first, count, bytes, Math.min(giveUpAt, now + REST_NANOS), true);
+            return new InFlight(connection, first, count, bytes, sentAt, Math.min(giveUpAt, now + REST_NANOS), true);
+        }
+
+        InFlight awaitedAtMost(long nanos) {
+            return new InFlight(connection, first, count, bytes, sentAt, Math.min(giveUpAt, sentAt + nanos), begun);
         }
     }
 

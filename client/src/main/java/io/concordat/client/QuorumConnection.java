@@ -248,7 +248,15 @@ final class QuorumConnection extends Connection {
         void lost(int node, long longestPause) {
             quorum.lost(node);
             int failed = failures.merge(node, 1, Integer::sum);
-            dialAt.put(node, client.now() + backoff.delay(failed, longestPause));
+            long connected =
+                    quorum.primaryFirst.members.get().stream().filter(Connection::open).count();
+            // A client of many groups would otherwise spend its time on dialling a member that is down.
+            boolean spare = connected >= client.setup.nodes().size() - client.setup.toleratedFaults();
+            long longest = spare ? Math.max(longestPause, client.setup.timeouts().busyBackoff()) : longestPause;
+            if (!spare) {
+                dialAt.replaceAll((other, at) -> Math.min(at, client.now() + longestPause));
+            }
+            dialAt.put(node, client.now() + backoff.delay(failed, longest));
             client.pumpBy(dialAt.getOrDefault(node, client.now()));
         }
     }
@@ -259,6 +267,8 @@ final class QuorumConnection extends Connection {
      * commands. Confined to the client's loop.
      */
     static final class PrimaryFirst {
+        private static final int BYTES_PER_TIMEOUT = 128 << 10;
+
         private final int equal;
         private final long timeout;
         private final Clock clock;
@@ -292,11 +302,20 @@ final class QuorumConnection extends Connection {
                 return;
             }
             primary.get().send(frame);
-            long until = clock.monotonicNanos() + timeout;
+            long until = clock.monotonicNanos() + timeout + transferNanos(frame);
             withheld.put(
                     new Sending(session, first),
                     new Withheld(frame, primary.get().node(), until));
             wakeUp.by(until);
+        }
+
+        /** The time for the bytes of this bundle and those before it. Sending them to all would only add to it. */
+        private long transferNanos(Frame frame) {
+            long bytes = frame.length();
+            for (Withheld kept : withheld.values()) {
+                bytes += kept.frame().length();
+            }
+            return Math.min(4, bytes / BYTES_PER_TIMEOUT) * timeout;
         }
 
         /** One member's answer names its primary. A refusal by the primary makes the bundle go to all members. */

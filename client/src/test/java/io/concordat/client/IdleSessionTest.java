@@ -24,6 +24,21 @@ class IdleSessionTest {
     }
 
     @Test
+    void aMemberThatStaysDownIsDialledRarelyUntilItIsNeeded() {
+        openWithoutListener();
+        nodes.crash(1);
+        world.runtime.run(Duration.ofSeconds(2));
+        nodes.dialled.clear();
+        world.runtime.run(Duration.ofSeconds(5));
+        assertThat(nodes.dialled).hasSizeBetween(4, 10);
+
+        nodes.down.clear();
+        nodes.crash(2);
+        world.runtime.run(Duration.ofMillis(110));
+        assertThat(world.client.isConnected(1)).isTrue();
+    }
+
+    @Test
     void itRegistersAtAllMembersWithItsNextCommand() {
         ClientSession session = openWithoutListener();
         restartMember();

@@ -94,6 +94,17 @@ class PrimaryFirstTest {
     }
 
     @Test
+    void thePrimaryHasALargeCommandAloneForLongerButAtMostASecond() {
+        names(1, 2);
+        names(3, 2);
+        primaryFirst.send(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.utf8("a"), Bytes.wrap(new byte[1 << 20])), SESSION, 1);
+        runtime.run(Duration.ofMillis(999));
+        assertThat(received).containsExactly("2 receives a");
+        runtime.run(Duration.ofMillis(1));
+        assertThat(received).hasSize(4);
+    }
+
+    @Test
     void refusedOrLostCommandsGoToAllMembersAtOnce() {
         names(1, 2);
         names(3, 2);

@@ -136,8 +136,18 @@ final class Agreement {
         next++;
         // The proposal need not be durable: a primary that restarts proposes nothing more in its view.
         core.out.sendAfterSync(new PrePrepare(statement, batch), declaredSeq);
-        accept(core.slots.at(statement.index()), statement, batch);
+        acceptNew(statement, batch);
         return statement.index();
+    }
+
+    private void acceptNew(Statement proposal, Batch batch) {
+        if (batch.size() >= LargeCopies.LEAST_BYTES) {
+            for (int member : core.quorums.members()) {
+                core.copies.first(
+                        member, proposal.digest(), batch.size(), proposal.signer() != core.self, core.now());
+            }
+        }
+        accept(core.slots.at(proposal.index()), proposal, batch);
     }
 
     /** Stores that this replica proposes in {@code view}, before its first proposal leaves. */
@@ -204,7 +214,7 @@ final class Agreement {
                 core.time.accepted(nanos, core.now());
             }
             if (current) {
-                accept(core.slots.at(index), statement, first.batch());
+                acceptNew(statement, first.batch());
             }
         }
     }
@@ -467,7 +477,7 @@ final class Agreement {
     void received(int sender, Fetch message) {
         Slot slot = core.slots.find(message.index());
         Batch batch = slot == null ? null : slot.body(message.digest());
-        if (batch != null && core.answersTo(sender).take(batch.size(), core.now())) {
+        if (batch != null && core.maySend(sender, message.digest(), batch)) {
             core.out.send(sender, new Body(batch, message.digest()));
         } else if (batch == null && slot != null && slot.has(message.digest())) {
             execution.batches.serve(sender, message.index());

@@ -152,7 +152,12 @@ final class Catchup {
 
     /** Whether a replica waits for the next checkpoint. */
     boolean awaited() {
-        return peers.values().stream().anyMatch(peer -> peer.beat.waits());
+        return peers.values().stream().anyMatch(this::waits);
+    }
+
+    /** The last beat of a replica that has died stays here. */
+    private boolean waits(Peer peer) {
+        return peer.beat.waits() && core.now() - peer.beatAt < core.config.contactNanos();
     }
 
     /**
@@ -169,7 +174,7 @@ final class Catchup {
             peers.values().forEach(peer -> peer.emptySlots = 0);
         }
         for (Peer peer : peers.values()) {
-            if (peer.beat.waits() && peer.emptySlots < EMPTY_WINDOWS * core.config.window()) {
+            if (waits(peer) && peer.emptySlots < EMPTY_WINDOWS * core.config.window()) {
                 peer.emptySlots++;
                 return true;
             }
@@ -381,7 +386,8 @@ final class Catchup {
             if (proposal != null
                     && batch != null
                     && proposal.signer() == core.self
-                    && core.answersTo(to).take(batch.size(), core.now())) {
+                    && slot.preparesFor(proposal).stream().noneMatch(prepare -> prepare.signer() == to)
+                    && core.maySend(to, proposal.digest(), batch)) {
                 core.out.sendAfterSync(to, new PrePrepare(proposal, batch));
             }
             repeat(to, slot.ownPrepare(), view);
@@ -461,9 +467,13 @@ final class Catchup {
             if (entry.index() != certificates.get(i).key().index()) {
                 return;
             }
+            CommitCertificate certificate = certificate(certificates.get(i));
+            if (!core.copies.take(under.to, certificate.digest(), entry.size(), core.now())) {
+                return;
+            }
             boolean more = i == both - 1 && entry.index() < execution.durable();
             core.answersTo(under.to).use(entry.size());
-            core.out.send(under.to, new Decided(certificate(certificates.get(i)), entry.batch(), more));
+            core.out.send(under.to, new Decided(certificate, entry.batch(), more));
             under.peer.servedNext = entry.index() + 1;
             under.peer.servedAt = core.now();
         }

@@ -1,6 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.GroupContext;
+import io.concordat.batch.Batch;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
@@ -41,6 +42,7 @@ final class PbftCore {
     final SlotWindow slots;
     final DiskReserve reserve;
     final Crowding crowding;
+    final LargeCopies copies;
     private final boolean handedOver;
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
@@ -69,6 +71,7 @@ final class PbftCore {
         this.slots = new SlotWindow(config.window(), config.firstIndex());
         this.reserve = new DiskReserve(quorums.size());
         this.crowding = new Crowding(config.requestNanos());
+        this.copies = new LargeCopies(config.requestNanos());
         config.requireFrames(quorums, limits);
         if (start.hardState().vote() == self) {
             view.retire();
@@ -113,6 +116,14 @@ final class PbftCore {
      */
     Allowance answersTo(int member) {
         return answers.computeIfAbsent(member, m -> new Allowance(ANSWERS_PER_SECOND));
+    }
+
+    /** Whether a batch that {@code member} lacks may be sent to it now. If so, it counts as sent. */
+    boolean maySend(int member, Hash digest, Batch batch) {
+        Allowance allowance = answersTo(member);
+        return allowance.any(now)
+                && copies.take(member, digest, batch.size(), now)
+                && allowance.take(batch.size(), now);
     }
 
     /** Whether {@code member} has signed two contradicting statements since this replica started. */

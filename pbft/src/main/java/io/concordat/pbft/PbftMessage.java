@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface PbftMessage extends Message {
     /**
      * The messages in the order of their codes on the wire, which begin at 1, and their lanes. Messages with a batch,
-     * or with a certificate for every slot, use the replication lane. A PRE-PREPARE must not overtake the NEW-VIEW of
-     * its view, so both use it.
+     * a bundle or a certificate for every slot use the replication lane. A PRE-PREPARE must not overtake the NEW-VIEW
+     * of its view, so both use it.
      */
     enum Type {
         PRE_PREPARE(PrePrepare.class, Lane.REPLICATION),
@@ -41,7 +41,7 @@ public sealed interface PbftMessage extends Message {
         BODY(Body.class, Lane.REPLICATION),
         DECIDED(Decided.class, Lane.REPLICATION),
         STABLE(Stable.class, Lane.CONTROL),
-        FORWARD(Forward.class, Lane.CONTROL),
+        FORWARD(Forward.class, Lane.REPLICATION),
         STATE_REQUEST(StateRequest.class, Lane.CONTROL),
         STATE_REPLY(StateReply.class, Lane.CONTROL),
         OFFER(Offer.class, Lane.CONTROL);

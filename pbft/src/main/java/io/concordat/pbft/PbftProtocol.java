@@ -267,7 +267,7 @@ public final class PbftProtocol implements Protocol {
             boolean excused = grace.excusedAt() > core.now() - changer.requestTimeout() / 2;
             // Until the next checkpoint is stable, no primary can propose beyond the window.
             boolean full = !core.slots.inWindow(execution.executed() + 1);
-            if (pace.tooSlow(execution.executed(), changer.requestTimeout(), full) && !behind && !excused) {
+            if (pace.tooSlow(execution.executed(), changer.requestTimeout(), full || behind) && !behind && !excused) {
                 changer.suspectSlow();
             }
             long since = core.reserve.waitingSince(requests.oldestSince());
@@ -359,6 +359,7 @@ public final class PbftProtocol implements Protocol {
         @Override
         public void on(Event.PeerConnected event) {
             Long before = incarnations.put(event.node(), event.incarnation());
+            core.copies.reconnected(event.node());
             if (event.node() != core.view.primary()) {
                 return;
             }
@@ -491,6 +492,10 @@ public final class PbftProtocol implements Protocol {
         public void on(int sender, Forward message) {
             if (!agreement.underWay(message.bundle())) {
                 forwarded.received(sender, message.bundle());
+                if (catchup.idle(false)) {
+                    // The next tick of an idle replica is far away.
+                    agreement.proposeForwarded();
+                }
             }
         }
 

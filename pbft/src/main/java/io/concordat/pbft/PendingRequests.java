@@ -4,7 +4,9 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Forward;
+import io.concordat.pbft.SlotWindow.Slot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRequests {
     private static final int FORWARDS_PER_TICK = 32;
+    /** The rate at which a proposal is expected to arrive at least. */
+    private static final long PROPOSAL_BYTES_PER_SECOND = 1 << 20;
 
     private final PbftCore core;
     private final Map<Hash, Pending> pending = new LinkedHashMap<>();
@@ -31,6 +35,7 @@ final class PendingRequests {
     private final Set<Pending> sent = new LinkedHashSet<>();
 
     private long sentIn = -1;
+    private long pendingBytes;
 
     private final Forwarded forwarded;
     private final Allowance allowance;
@@ -62,6 +67,7 @@ final class PendingRequests {
     void wanted(Bundle bundle) {
         Pending request = new Pending(bundle, core.now());
         if (pending.putIfAbsent(bundle.digest(), request) == null) {
+            pendingBytes += bundle.encoded().length();
             enqueue(request);
         }
     }
@@ -86,6 +92,7 @@ final class PendingRequests {
     /** The requests may be executed in an installed snapshot. Clients that still wait send theirs again. */
     void clear() {
         pending.clear();
+        pendingBytes = 0;
         unsent.clear();
         sent.clear();
         forwarded.clear();
@@ -94,6 +101,7 @@ final class PendingRequests {
     void executed(Batch batch) {
         for (Bundle bundle : batch.bundles()) {
             Pending request = pending.remove(bundle.digest());
+            pendingBytes -= request == null ? 0 : request.bundle.encoded().length();
             if (request != null && !sent.remove(request)) {
                 unsent.computeIfPresent(
                         bundle.clientKey(), (key, queue) -> queue.remove(request) && queue.isEmpty() ? null : queue);
@@ -194,14 +202,38 @@ final class PendingRequests {
     }
 
     private void forward(Pending request, long view) {
-        if (sent.add(request)) {
+        boolean first = sent.add(request);
+        if (first) {
             dequeue(request);
             request.firstForwardedAt = core.now();
         }
         request.forwardedIn = view;
         request.forwardedAt = core.now();
-        allowance.use(request.bundle.encoded().length());
-        core.out.send(core.quorums.primary(view), new Forward(request.bundle));
+        Bundle bundle = request.bundle;
+        int bytes = bundle.encoded().length();
+        int primary = core.quorums.primary(view);
+        if (bytes >= LargeCopies.LEAST_BYTES && proposed(bundle, view)) {
+            return;
+        }
+        if (first) {
+            core.copies.first(primary, bundle.digest(), bytes, false, core.now());
+        }
+        if (first || core.copies.take(primary, bundle.digest(), bytes, core.now())) {
+            allowance.use(bytes);
+            core.out.send(primary, new Forward(bundle));
+        }
+    }
+
+    /** Whether the primary has shown that it has the bundle. */
+    private boolean proposed(Bundle bundle, long view) {
+        for (Slot slot : core.slots.all()) {
+            Statement proposal = slot.decided() == null ? slot.proposalOf(view) : null;
+            Batch batch = proposal == null ? null : slot.body(proposal.digest());
+            if (batch != null && batch.bundles().stream().anyMatch(each -> each.digest().equals(bundle.digest()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -226,7 +258,13 @@ final class PendingRequests {
             forward(oldest, core.view.number());
             return false;
         }
-        return wasSent;
+        return wasSent && core.now() - since > grace + proposalNanos();
+    }
+
+    /** How long a proposal of the pending requests may be under way before its last byte arrives. */
+    private long proposalNanos() {
+        long bytes = Math.min(pendingBytes, core.limits.batchBytes());
+        return Math.min(core.config.requestNanos() / 2, bytes * 1_000_000_000L / PROPOSAL_BYTES_PER_SECOND);
     }
 
     /** A rate limit in bytes. The last use may exceed it, so that no message is too large. */
@@ -317,16 +355,16 @@ final class PendingRequests {
          * Called with every tick.
          *
          * @param requestTimeout of this view. All limits here grow with it
-         * @param windowFull whether the next slot is beyond the window, so that the primary cannot propose it
+         * @param unseen whether no proposal can show here: its slot is beyond the window, or this replica is behind
          */
-        boolean tooSlow(long executedNow, long requestTimeout, boolean windowFull) {
+        boolean tooSlow(long executedNow, long requestTimeout, boolean unseen) {
             long now = core.now();
             if (last == Long.MIN_VALUE) {
                 last = now;
                 windowFrom = now;
             }
             long passed = Math.min(now - last, LONGEST_TICK);
-            boolean idleNow = executedNow == executed && accepted.isEmpty() && !windowFull;
+            boolean idleNow = executedNow == executed && accepted.isEmpty() && !unseen;
             last = now;
             executed = executedNow;
             if (!core.view.votes() || core.view.primary() == core.self) {

@@ -41,7 +41,7 @@ final class ViewChanger {
     private @Nullable NewView begun;
     private int failed;
     private boolean tooSlow;
-    private long giveUpAt = Long.MAX_VALUE;
+    private long dueSince = Long.MAX_VALUE;
     private long suspectAt = Long.MAX_VALUE;
 
     ViewChanger(PbftCore core, Checkpoints checkpoints, Agreement agreement, PeerContact contact) {
@@ -141,7 +141,7 @@ final class ViewChanger {
         }
         long now = core.now();
         if (!core.view.active()) {
-            if (now >= giveUpAt || hopeless()) {
+            if ((dueSince != Long.MAX_VALUE && now - dueSince >= requestTimeout()) || hopeless()) {
                 core.out.because("it has not begun in time");
                 leave(core.view.number() + 1);
             } else if (core.view.primary() == core.self) {
@@ -186,7 +186,7 @@ final class ViewChanger {
      * tried at once, and the timeout does not double.
      */
     private boolean hopeless() {
-        return giveUpAt != Long.MAX_VALUE && silent.contains(core.view.primary());
+        return dueSince != Long.MAX_VALUE && silent.contains(core.view.primary());
     }
 
     /** This replica recovered from a loss of its state and votes from view {@code first} on. */
@@ -224,9 +224,10 @@ final class ViewChanger {
             failed++;
         }
         suspectAt = Long.MAX_VALUE;
-        giveUpAt = Long.MAX_VALUE;
+        dueSince = Long.MAX_VALUE;
         begun = null;
         core.view.leaveFor(next);
+        core.copies.primaryLeft();
         List<PreparedCertificate> prepared = new ArrayList<>();
         for (Slot slot : core.slots.all()) {
             PreparedCertificate certificate = slot.prepared();
@@ -295,10 +296,10 @@ final class ViewChanger {
         if (core.view.active()) {
             return;
         }
-        if (giveUpAt == Long.MAX_VALUE && leftFor(core.view.number()) >= core.quorums.quorum()) {
+        if (dueSince == Long.MAX_VALUE && leftFor(core.view.number()) >= core.quorums.quorum()) {
             // A NEW-VIEW is due only when a quorum has left, so a replica alone does not run ahead of the others. Those
             // in later views count too: otherwise two replicas could wait here for ever for a third one.
-            giveUpAt = core.now() + requestTimeout();
+            dueSince = core.now();
         }
         if (core.view.primary() == core.self) {
             // A Byzantine replica may name a batch that no replica has. A view that proposes it would be stuck.
@@ -358,7 +359,7 @@ final class ViewChanger {
     private void enter(NewView message) {
         long view = message.statement().view();
         begun = message;
-        giveUpAt = Long.MAX_VALUE;
+        dueSince = Long.MAX_VALUE;
         suspectAt = Long.MAX_VALUE;
         core.guard.entered(view);
         core.view.enter(view, core.now());

@@ -90,6 +90,22 @@ class CrowdedNodeTest {
         assertThat(group.member(2).executed()).isEqualTo(before + 2);
     }
 
+    /** The primary restarts, and the next one loses power at that time. */
+    @Test
+    void theLongerWaitForANewViewEndsWhenItsPrimaryIsSilent() {
+        group.requests(1);
+        busyGroups(64);
+        group.pass(1_000);
+        group.member(2).crash();
+        group.member(1).crash();
+        group.member(1).start();
+        busyGroups(64);
+
+        group.pass(8_000);
+
+        assertThat(group.member(3).protocol.status().leader()).isEqualTo(3);
+    }
+
     /** The backups wait for a request whose votes do not arrive. The beats of the primary do. */
     private void withholdARequest(int busyGroups) {
         busyGroups(busyGroups);

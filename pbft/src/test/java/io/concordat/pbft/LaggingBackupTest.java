@@ -16,9 +16,18 @@ class LaggingBackupTest {
     @BeforeEach
     void fallBehind() {
         group.lose(flight -> flight.to() == 4 && !(flight.message() instanceof PbftMessage.Beat));
-        group.requests(10);
+        for (int number = 0; number < 10; number++) {
+            group.propose(1, number);
+            group.settle();
+        }
         group.pass(1_000);
         group.member(4).step(new Event.BundlePending(TestMember.request(9_999)));
+    }
+
+    @Test
+    void itStaysInTheView() {
+        group.pass(10_000);
+        assertThat(group.all).extracting(TestMember::view).containsOnly(0L);
     }
 
     @Test

@@ -220,7 +220,8 @@ class PendingRequestsTest {
     @Test
     void F35_smallQuestionsDoNotBringLongAnswersWithoutEnd() {
         group.settle();
-        Bundle large = large(0, 100_000);
+        // Larger ones are repeated only after a pause.
+        Bundle large = large(0, 7_000);
         group.lose(f -> f.matches(Phase.COMMIT));
         group.member(1).step(new Event.Proposed(1, 0, List.of(large)));
         group.settle();
@@ -230,11 +231,11 @@ class PendingRequestsTest {
                 .findFirst()
                 .orElseThrow();
         group.sent.clear();
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 10_000; i++) {
             group.member(1).step(new Event.Received(4, new Fetch(2, digest)));
         }
 
-        assertThat(group.sent).hasSizeBetween(1, (int) (PbftCore.ANSWERS_PER_SECOND / 100_000) + 1);
+        assertThat(group.sent).hasSizeBetween(1, (int) (PbftCore.ANSWERS_PER_SECOND / 7_000) + 1);
     }
 
     /** Node 4 is Byzantine: its beats say that it lacks everything since the last checkpoint. */

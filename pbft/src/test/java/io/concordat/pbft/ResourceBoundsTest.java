@@ -51,6 +51,8 @@ class ResourceBoundsTest {
     void anOldBatchOfTheWindowIsServedFromTheLog() {
         smallHeap();
         proposeLarge(6);
+        // Until then the primary's copy may be on its way.
+        group.pass(1_000);
         TestMember backup = group.member(2);
         Batch first = backup.applied.get(1);
         Hash digest = first.digest(TestSignatures.CONTEXT);

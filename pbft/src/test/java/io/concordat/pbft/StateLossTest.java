@@ -23,6 +23,29 @@ import org.junit.jupiter.api.Test;
 class StateLossTest {
     private final TestGroup group = new TestGroup(4);
 
+    @Test
+    void aMemberThatDiesDuringItsRecoveryLetsTheGroupRest() {
+        group.requests(5);
+        group.member(4).wipe();
+        group.member(4).start();
+        for (int step = 0; step < 500 && !waitsForACheckpoint(4); step++) {
+            group.pass(10);
+        }
+        assertThat(waitsForACheckpoint(4)).isTrue();
+        group.member(4).crash();
+        group.pass(10_000);
+        long before = group.member(1).executed();
+
+        group.pass(25_000);
+
+        assertThat(group.member(1).executed()).isEqualTo(before);
+        assertThat(group.member(2).protocol.idleNanos()).isPositive();
+    }
+
+    private boolean waitsForACheckpoint(int node) {
+        return group.sent.stream().anyMatch(f -> f.from() == node && f.message() instanceof Beat beat && beat.waits());
+    }
+
     /** Node 2 is Byzantine. It kept a VIEW-CHANGE that node 4 signed before its disk was replaced. */
     @Test
     void F02_anOldViewChangeDoesNotRemoveAnExecutedSlot() {

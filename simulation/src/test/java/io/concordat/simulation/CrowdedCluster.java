@@ -162,7 +162,7 @@ final class CrowdedCluster {
         return session.close(LONG).thenRun(client::close);
     }
 
-    /** A number as a command sets a timer of so many milliseconds. */
+    /** A number as a command sets a timer of so many milliseconds. Longer commands do nothing. */
     private final class Alarm implements StateMachine {
         private final int group;
         private StateMap<String> values;
@@ -179,7 +179,7 @@ final class CrowdedCluster {
         @Override
         public Bytes apply(Command command) {
             String millis = command.bytes().toUtf8();
-            if (!millis.isEmpty()) {
+            if (!millis.isEmpty() && millis.length() < 10) {
                 values.put("due", Long.toString(command.clusterNanos() + Long.parseLong(millis) * MILLI));
             }
             return Bytes.EMPTY;

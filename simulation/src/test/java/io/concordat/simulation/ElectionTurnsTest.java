@@ -58,6 +58,25 @@ class ElectionTurnsTest {
         assertThat(cluster.member(2).term(9)).as("view").isZero();
     }
 
+    @Test
+    void anIdlePrimaryOrdersAForwardedRequestBeforeItsNextTick() {
+        CrowdedCluster cluster = new CrowdedCluster("pbft", 2, Map.of("pbft.request-timeout", "500ms"));
+        cluster.millisUntilReady();
+        ClientSession session = cluster.await(cluster.client(1).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
+        for (int warm = 0; warm < 40; warm++) {
+            cluster.await(session.submit(Bytes.EMPTY, CrowdedCluster.LONG));
+        }
+        cluster.world.network.link(cluster.clientMachine(), 1).faults().cut = true;
+
+        for (int round = 0; round < 10; round++) {
+            // Each round begins 50 ms later in the period of an idle group.
+            cluster.pass(5_000 - Math.floorMod(cluster.now() / ScriptedChanges.MILLI, 500) + 50 * round);
+            cluster.await(session.submit(Bytes.EMPTY, CrowdedCluster.LONG));
+        }
+
+        assertThat(cluster.members.stream().map(each -> each.term(1))).containsOnly(0L);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {10, MANY})
     void aSnapshotAtABackupDoesNotWaitForTheTurnOfThePrimary(int groups) {
