@@ -85,9 +85,8 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
          * larger the store is, so under a fixed bound a member would fetch a large one again and again.
          */
         public void marked(SnapshotMark mark, long appended) {
-            SnapshotMark.SnapshotId id = mark.id();
-            storeBytes = id.bytes() - (long) id.chunks() * SnapshotMark.SnapshotId.CHUNK_BYTES;
-            marked(id.position(), appended);
+            storeBytes = mark.id().leastStoreBytes();
+            marked(mark.id().position(), appended);
         }
 
         /** An installed snapshot has replaced log and state. */

@@ -51,6 +51,11 @@ public record SnapshotMark(SnapshotId id, Membership membership, long clusterNan
             return bytes / LEAST_SECTION_BYTES + MAX_SECTIONS;
         }
 
+        /** The size of its durable store, less what the chunks have room for; 0 without a store. */
+        public long leastStoreBytes() {
+            return Math.max(0, bytes - (long) chunks * CHUNK_BYTES);
+        }
+
         /** The position after which a log continues from this snapshot. */
         public LogTail position() {
             return new LogTail(term, index, hash);

@@ -36,6 +36,8 @@ final class FollowerProgress {
     boolean connected = true;
     /** Whether the follower reported a full disk. */
     boolean full;
+    /** One that recovers from a state loss answers no heartbeats, and still needs the log. */
+    boolean mayRecover;
 
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
     private final int windowBytes;

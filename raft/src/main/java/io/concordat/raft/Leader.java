@@ -255,6 +255,7 @@ final class Leader implements RoleState {
             replied(sender, progress, reply);
         } else if (progress != null && message instanceof HeartbeatReply reply) {
             progress.contacted(core.now());
+            progress.mayRecover = false;
             progress.full = reply.full();
             reads.confirm(sender, reply.round());
             serveReads();
@@ -265,6 +266,7 @@ final class Leader implements RoleState {
 
     private void replied(int sender, FollowerProgress progress, AppendReply reply) {
         RaftLog log = core.log;
+        progress.mayRecover = reply.verdict() != Verdict.ACCEPTED;
         if (reply.verdict() == Verdict.REFUSED) {
             progress.contacted(core.now());
             if (progress.declined(reply.index(), core.now())) {
@@ -298,7 +300,7 @@ final class Leader implements RoleState {
     @Override
     public long neededAfter() {
         return followers.values().stream()
-                .filter(progress -> inContact(progress, CONTACT))
+                .filter(progress -> inContact(progress, CONTACT) || (progress.connected && progress.mayRecover))
                 .mapToLong(FollowerProgress::needsAfter)
                 .min()
                 .orElse(Long.MAX_VALUE);

@@ -60,10 +60,12 @@ final class RaftSnapshots {
 
     /**
      * The leader offers what this log lacks. A repeated offer changes nothing. While a state waits for its log to be
-     * synced, no other snapshot is accepted: the log must not change under that state.
+     * synced, no other snapshot is accepted: the log must not change under that state. Nor while a durable store is
+     * fetched: unlike chunks, nothing of it would count for the other snapshot.
      */
     void offered(int leader, SnapshotMark mark) {
-        if (swapping == null && !isSame(fetching, mark.id())) {
+        boolean fetchesStore = fetching != null && fetching.id().leastStoreBytes() > 0;
+        if (swapping == null && !fetchesStore && !isSame(fetching, mark.id())) {
             fetching = mark;
             core.out.add(new Effect.InstallSnapshot(mark.id(), sources(leader, mark)));
         }

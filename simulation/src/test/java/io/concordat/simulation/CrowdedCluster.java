@@ -20,6 +20,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.HostRuntime;
@@ -52,11 +53,29 @@ final class CrowdedCluster {
     final List<Member> members = new ArrayList<>();
     /** When a timer of the group last ran on any member. */
     final long[] expiredAt;
-    /** How long the machine of a group takes for each call, by the name of its loop. */
+    /** How long each task of a loop takes, by its name. */
     private final Map<String, Long> machineNanos = new TreeMap<>();
+
+    private final Hosting hosting;
+
+    /** What a test puts in place of the usual parts of a member. */
+    interface Hosting {
+        default StateMachine machine(int node, int group, StateMachine usual) {
+            return usual;
+        }
+
+        default Disk disk(int node, Disk usual) {
+            return usual;
+        }
+    }
 
     /** With the default settings, and {@code settings}. All members start at once. */
     CrowdedCluster(String protocol, int groups, Map<String, String> settings) {
+        this(protocol, groups, settings, new Hosting() {});
+    }
+
+    CrowdedCluster(String protocol, int groups, Map<String, String> settings, Hosting hosting) {
+        this.hosting = hosting;
         Map<String, String> all = new TreeMap<>(Map.of(
                 "raft.lease", "false",
                 "snapshot.every-commands", "1000000",
@@ -119,6 +138,10 @@ final class CrowdedCluster {
 
     void slowMachine(int group, long millis) {
         machineNanos.put("apply-" + Configurations.name(group), millis * MILLI);
+    }
+
+    void slowImport(int group, long millis) {
+        machineNanos.put("store-" + Configurations.name(group), millis * MILLI);
     }
 
     /** The most groups with a condition that one of {@code nodes} has in the next seconds. */
@@ -240,9 +263,9 @@ final class CrowdedCluster {
                         world.limits,
                         world.plan.protocol,
                         IntStream.range(0, groups)
-                                .mapToObj(id -> new HostedGroup(id, Configurations.name(id), () -> new Alarm(id)))
+                                .mapToObj(id -> new HostedGroup(id, Configurations.name(id), () -> hosting.machine(number, id, new Alarm(id))))
                                 .toList(),
-                        open,
+                        hosting.disk(number, open),
                         world.network.transport(number, process),
                         new SlowMachines(process, clock),
                         world.plan.signatures.signer(number),
@@ -337,7 +360,7 @@ final class CrowdedCluster {
 
         @Override
         public Loop newLoop(String name) {
-            return real.newLoop(name);
+            return name.startsWith("store-") ? newPooledLoop(name) : real.newLoop(name);
         }
 
         @Override

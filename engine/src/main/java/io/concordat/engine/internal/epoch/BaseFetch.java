@@ -53,7 +53,7 @@ public final class BaseFetch {
         SnapshotOffers.Choice choice =
                 fetch == null ? offers.best(id -> id.position().equals(boundary)) : null;
         if (choice != null) {
-            fetch = new SnapshotFetch(context, store, choice.id(), choice.sources(), this::ended);
+            fetch = new SnapshotFetch(context, store, choice.id(), choice.sourcesAmong(links.connected()), this::ended);
             fetch.start();
         }
     }

@@ -196,7 +196,7 @@ public final class Learner implements Protocol {
         SnapshotOffers.Choice choice = offers.best(id -> id.index() > tail.index());
         if (choice != null) {
             installing = choice.id();
-            out.add(new Effect.InstallSnapshot(choice.id(), choice.sources()));
+            out.add(new Effect.InstallSnapshot(choice.id(), choice.sourcesAmong(sources.voters())));
         } else if (offersAskedAt == null || now - offersAskedAt > BETWEEN_OFFERS_NANOS) {
             offersAskedAt = now;
             sources.voters().forEach(voter -> out.send(voter, new EpochMessage.AskOffers()));

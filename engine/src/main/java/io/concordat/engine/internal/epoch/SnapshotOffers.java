@@ -3,10 +3,12 @@ package io.concordat.engine.internal.epoch;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshots that other nodes offer, and which of them a correct one vouches for. */
@@ -15,7 +17,14 @@ public final class SnapshotOffers {
     private final TreeMap<Integer, List<SnapshotId>> offers = new TreeMap<>();
 
     /** A snapshot, and the nodes that have it. */
-    public record Choice(SnapshotId id, List<Integer> sources) {}
+    public record Choice(SnapshotId id, List<Integer> sources) {
+        /** The transfer of a durable store takes long, so nodes whose offers come later must keep it too. */
+        List<Integer> sourcesAmong(Collection<Integer> others) {
+            return id.leastStoreBytes() == 0
+                    ? sources
+                    : Stream.concat(sources.stream(), others.stream()).distinct().toList();
+        }
+    }
 
     public SnapshotOffers(EpochHistory history) {
         this.history = history;

@@ -385,7 +385,7 @@ public final class GroupHost {
 
         @Override
         public long neededAfter() {
-            return server.neededAfter();
+            return Math.min(server.neededAfter(), parts.snapshots.server.neededAfter());
         }
     }
 

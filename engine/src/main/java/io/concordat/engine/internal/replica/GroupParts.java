@@ -33,6 +33,7 @@ final class GroupParts {
         this.peers = new PeerTraffic(node, opened.known());
         this.snapshots = new KeptSnapshots(node, opened, (to, message) -> loop.execute(() -> peers.send(to, message)));
         snapshots.store.importOn(task -> loop("store").execute(task));
+        snapshots.store.fetchWithin(node.shared().pieces);
         conditions.onReadinessChange(this::roleChanged);
     }
 

@@ -17,6 +17,7 @@ final class RecentMarks {
     private static final long ALL = 1;
 
     private final Deque<Mark> marks = new ArrayDeque<>();
+    private boolean keepsEarlierIncarnations = true;
 
     /** {@code index} is marked from write {@code ioSeq} on. */
     private record Mark(long ioSeq, long index) {}
@@ -30,10 +31,21 @@ final class RecentMarks {
         marks.addLast(new Mark(ioSeq, index));
     }
 
+    /**
+     * A durable store was fetched. Each such snapshot is a whole copy, and a member that only fetches writes so little
+     * that they would fill its disk.
+     */
+    void keepOnlyNewest() {
+        Mark newest = marks.getLast();
+        marks.clear();
+        marks.addLast(newest);
+        keepsEarlierIncarnations = false;
+    }
+
     /** The oldest snapshot that a restart may need when everything up to write {@code durable} is synced. */
     long oldest(long durable) {
         long kept = durable - WRITES;
-        if (kept < 0) {
+        if (kept < 0 && keepsEarlierIncarnations) {
             // The marks of the previous incarnation are unknown.
             return ALL;
         }

@@ -22,10 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Installs, serves and removes a replica's snapshots, as the protocol asks for it. Confined to the loop. */
 final class ReplicaSnapshots implements SnapshotMessage.Visitor {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSnapshots.class);
     private static final long ROOT_WAIT_NANOS = 60_000_000_000L;
 
     private final SnapshotStore store;
@@ -108,6 +111,9 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
         fetch = new SnapshotFetch(fetching, store, id, effect.sources(), outcome -> {
             if (fetches(id)) {
                 fetch = null;
+                if (outcome instanceof Event.SnapshotFailed failed) {
+                    LOG.warn("the snapshot at {} was not fetched: {}", id.index(), failed.reason());
+                }
                 replica.stepLater(outcome);
             }
         });
@@ -182,6 +188,10 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
                     LogStart start = LogStart.decode(put.term(), put.hash(), put.payload());
                     progress.after(write.ioSeq(), () -> {
                         snapshotIndex = start.snapshot().index();
+                        boolean installed = start.boundary().index() == snapshotIndex;
+                        if (installed && start.snapshot().id().leastStoreBytes() > 0) {
+                            kept.marks.keepOnlyNewest();
+                        }
                         kept.marks.marked(write.ioSeq(), snapshotIndex);
                         firstIndex = start.boundary().index() + 1;
                     });

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.replica;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.engine.HostSetup;
 import io.concordat.runtime.Budget;
+import io.concordat.engine.internal.snapshot.PieceWindow;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.Map;
@@ -15,6 +16,7 @@ public final class SharedByGroups {
     private static final int WITH_THREADS = 4;
 
     final ElectionTurns elections = new ElectionTurns();
+    final PieceWindow pieces = new PieceWindow();
     /** The groups that neither rest nor wait for a turn. */
     final AtomicInteger busyGroups = new AtomicInteger();
 

@@ -26,7 +26,7 @@ public final class SnapshotServer {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotServer.class);
 
     /** A receiver asks again after a few seconds; after this time its transfer has ended. */
-    private static final long PINNED_NANOS = 30_000_000_000L;
+    static final long PINNED_NANOS = 30_000_000_000L;
 
     /** Pieces that are read for one member at a time. A correct member asks for fewer; more requests are dropped. */
     private static final int READS = 8;
@@ -160,6 +160,20 @@ public final class SnapshotServer {
             readers = new TreeSet<>(pins.keySet());
         }
         store.checkpoints().keepReaders(readers);
+    }
+
+    /** The index after which members that fetch a snapshot need the log; {@link Long#MAX_VALUE} if there are none. */
+    public long neededAfter() {
+        long needed = Long.MAX_VALUE;
+        synchronized (pins) {
+            // Backups have negative numbers.
+            for (Pin pin : pins.tailMap(0).values()) {
+                if (clock.monotonicNanos() - pin.at() <= PINNED_NANOS) {
+                    needed = Math.min(needed, pin.id().index());
+                }
+            }
+        }
+        return needed;
     }
 
     /** The snapshots that other members are fetching from here. */

@@ -45,6 +45,7 @@ public final class SnapshotStore {
     private final List<Draft> drafts = new ArrayList<>();
     private final StoreCheckpoints checkpoints;
     private volatile Executor importer = Runnable::run;
+    private volatile PieceWindow window = new PieceWindow();
     private int drafted; // under this
     private final AtomicInteger spooled = new AtomicInteger();
 
@@ -83,6 +84,15 @@ public final class SnapshotStore {
     /** Where a durable store takes in a transfer. That can take minutes, so it must not be the pool. */
     public void importOn(Executor thread) {
         importer = thread;
+    }
+
+    /** Shared with the other groups of the node. */
+    public void fetchWithin(PieceWindow shared) {
+        window = shared;
+    }
+
+    PieceWindow window() {
+        return window;
     }
 
     Executor importer() {

@@ -27,6 +27,8 @@ final class StoreFetch {
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
     private static final long CHECK_NANOS = 250_000_000;
     private static final long STALLED_NANOS = 15_000_000_000L;
+    private static final long PIN_EVERY_NANOS = SnapshotServer.PINNED_NANOS / 3;
+    private static final int MANIFEST = -1;
 
     /** What a member may take for a piece beyond the transfer rate. It doubles whenever one was too slow. */
     private static final double FIRST_PATIENCE_NANOS = 250_000_000;
@@ -37,25 +39,32 @@ final class StoreFetch {
     private final Summary agreed;
     private final int pieces;
     private final long pieceNanos;
+    private final List<Integer> members;
     private final Deque<Integer> sources;
     private final Consumer<@Nullable String> ended;
     private double patience = FIRST_PATIENCE_NANOS;
+    private long pinnedAt;
     private volatile @Nullable Attempt attempt;
 
     private final class Attempt {
         final int node;
         final StoreSpool spool = store.newSpool();
-        final long began = now();
+        final Runnable hasTurn = () -> post(this, () -> pump(this));
         /** When each unanswered request was sent. */
         final TreeMap<Integer, Long> asked = new TreeMap<>();
         /** Requested and not written yet. */
         final TreeSet<Integer> open = new TreeSet<>();
 
+        /** Moves on while the member is not asked for anything, because that time does not count against it. */
+        long began = now();
+
+        long lookedAt = began;
         int next;
         long progressAt = began;
         long mayAskAt = began;
         boolean waiting;
         boolean complete;
+        boolean diskFailed;
 
         Attempt(int node) {
             this.node = node;
@@ -88,12 +97,24 @@ final class StoreFetch {
         this.agreed = Objects.requireNonNull(manifest.store());
         this.pieces = StoreStreams.pieces(agreed.bytes());
         this.pieceNanos = SnapshotId.CHUNK_BYTES * 1_000_000_000L / context.bytesPerSecond();
+        this.members = List.copyOf(nodes);
         this.sources = new ArrayDeque<>(nodes);
         this.ended = ended;
     }
 
     void start() {
+        pin();
         askNext("no member has its durable store");
+    }
+
+    /**
+     * Any request pins the snapshot and the log after it. All members must keep them: this transfer may need another
+     * source, and the entries may have to come from another leader.
+     */
+    private void pin() {
+        pinnedAt = now();
+        members.forEach(
+                node -> context.sender().send(node, new SnapshotMessage.Ask(id.index(), id.manifest(), MANIFEST)));
     }
 
     String progress() {
@@ -106,6 +127,7 @@ final class StoreFetch {
         Attempt last = attempt;
         attempt = null;
         if (last != null) {
+            store.window().leave(last.node, last.hasTurn);
             // What a failure or a late write leaves is swept later.
             work(last, store.importer(), last.spool::delete, failure -> {});
         }
@@ -139,6 +161,7 @@ final class StoreFetch {
                 || present.asked.remove(number) == null) {
             return;
         }
+        store.window().giveBack(present.node, present.hasTurn);
         if (!(message instanceof SnapshotMessage.Piece piece)) {
             giveUp(present, "it does not have it, or cannot read it");
         } else if (piece.content().length() != StoreStreams.length(agreed.bytes(), number)) {
@@ -151,14 +174,22 @@ final class StoreFetch {
     private void write(Attempt present, int number, Bytes content) {
         work(present, context.pool(), () -> present.spool.put(number, content), failure -> {
             if (failure != null) {
-                abandon();
-                ended.accept("the disk failed: " + failure);
+                waitForDisk(present, failure);
+                schedule(present, TIMEOUT_NANOS, () -> write(present, number, content));
             } else {
                 present.open.remove(number);
                 present.progressAt = now();
                 pump(present);
             }
         });
+    }
+
+    /** Beginning again would fill a full disk up to the same piece. */
+    private void waitForDisk(Attempt present, String failure) {
+        if (!present.diskFailed) {
+            present.diskFailed = true;
+            LOG.warn("the transfer waits for the disk, after {}: {}", progress(), failure);
+        }
     }
 
     /** Sends as many requests as window and rate allow. */
@@ -170,6 +201,10 @@ final class StoreFetch {
                 pumpLater(present, present.mayAskAt - now);
                 return;
             }
+            if (!store.window().take(present.node, present.hasTurn)) {
+                return;
+            }
+            present.progressAt = present.asked.isEmpty() ? now : present.progressAt;
             present.mayAskAt = now + pieceNanos;
             present.open.add(present.next);
             ask(present, present.next++);
@@ -213,14 +248,16 @@ final class StoreFetch {
 
     /** Runs regularly. A Byzantine member must not hold up the transfer by answering just in time. */
     private void look(Attempt present) {
-        if (present.complete) {
-            return;
-        }
         long now = now();
+        if (now - pinnedAt > PIN_EVERY_NANOS) {
+            pin();
+        }
+        present.began += present.asked.isEmpty() ? now - present.lookedAt : 0;
+        present.lookedAt = now;
         double allowed = STALLED_NANOS + (patience + pieceNanos) * (present.written() + 1);
         if (!present.asked.isEmpty() && now - present.progressAt > STALLED_NANOS + pieceNanos) {
             giveUp(present, "it does not answer");
-        } else if (now - present.began > allowed && !sources.isEmpty()) {
+        } else if (!present.asked.isEmpty() && now - present.began > allowed && !sources.isEmpty()) {
             patience *= 2;
             sources.add(present.node);
             giveUp(present, "it is slow, so another member is tried");
