@@ -79,7 +79,8 @@ public final class ClientOptions {
         try (ClusterConnection connection = ofFirstGroup().connect()) {
             refresh(connection, timeout);
             List<String> names = groups(connection.present());
-            ConnectionPool shared = new ConnectionPool(connection.cluster(), connection.client().history(), readIdentity());
+            ConnectionPool shared =
+                    new ConnectionPool(connection.cluster(), connection.client().history(), readIdentity());
             List<ClientOptions> all = new ArrayList<>();
             for (String name : names) {
                 ClientOptions one = copy(name, admin);

@@ -333,7 +333,9 @@ public final class ClientSession {
      * is mostly ordered twice, so large ones get more time.
      */
     private long patience() {
-        long longest = client.setup.replies().everyMember() ? 3 * client.setup.timeouts().attempt() : 0;
+        long longest = client.setup.replies().everyMember()
+                ? 3 * client.setup.timeouts().attempt()
+                : 0;
         return Math.min(longest, bytesInFlight / SLOWEST_BYTES_PER_SECOND * 1_000_000_000L);
     }
 

@@ -248,11 +248,13 @@ final class QuorumConnection extends Connection {
         void lost(int node, long longestPause) {
             quorum.lost(node);
             int failed = failures.merge(node, 1, Integer::sum);
-            long connected =
-                    quorum.primaryFirst.members.get().stream().filter(Connection::open).count();
+            long connected = quorum.primaryFirst.members.get().stream()
+                    .filter(Connection::open)
+                    .count();
             // A client of many groups would otherwise spend its time on dialling a member that is down.
             boolean spare = connected >= client.setup.nodes().size() - client.setup.toleratedFaults();
-            long longest = spare ? Math.max(longestPause, client.setup.timeouts().busyBackoff()) : longestPause;
+            long longest =
+                    spare ? Math.max(longestPause, client.setup.timeouts().busyBackoff()) : longestPause;
             if (!spare) {
                 dialAt.replaceAll((other, at) -> Math.min(at, client.now() + longestPause));
             }

@@ -143,8 +143,7 @@ final class Agreement {
     private void acceptNew(Statement proposal, Batch batch) {
         if (batch.size() >= LargeCopies.LEAST_BYTES) {
             for (int member : core.quorums.members()) {
-                core.copies.first(
-                        member, proposal.digest(), batch.size(), proposal.signer() != core.self, core.now());
+                core.copies.first(member, proposal.digest(), batch.size(), proposal.signer() != core.self, core.now());
             }
         }
         accept(core.slots.at(proposal.index()), proposal, batch);

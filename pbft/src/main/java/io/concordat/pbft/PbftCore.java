@@ -1,7 +1,7 @@
 package io.concordat.pbft;
 
-import io.concordat.batch.GroupContext;
 import io.concordat.batch.Batch;
+import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;

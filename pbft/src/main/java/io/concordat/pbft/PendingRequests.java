@@ -229,7 +229,8 @@ final class PendingRequests {
         for (Slot slot : core.slots.all()) {
             Statement proposal = slot.decided() == null ? slot.proposalOf(view) : null;
             Batch batch = proposal == null ? null : slot.body(proposal.digest());
-            if (batch != null && batch.bundles().stream().anyMatch(each -> each.digest().equals(bundle.digest()))) {
+            if (batch != null
+                    && batch.bundles().stream().anyMatch(each -> each.digest().equals(bundle.digest()))) {
                 return true;
             }
         }

@@ -263,7 +263,8 @@ final class CrowdedCluster {
                         world.limits,
                         world.plan.protocol,
                         IntStream.range(0, groups)
-                                .mapToObj(id -> new HostedGroup(id, Configurations.name(id), () -> hosting.machine(number, id, new Alarm(id))))
+                                .mapToObj(id -> new HostedGroup(
+                                        id, Configurations.name(id), () -> hosting.machine(number, id, new Alarm(id))))
                                 .toList(),
                         hosting.disk(number, open),
                         world.network.transport(number, process),

@@ -50,7 +50,10 @@ final class PaddedStores implements CrowdedCluster.Hosting {
     private SnapshotFolder limited(SnapshotFolder folder) {
         return proxy(SnapshotFolder.class, (method, args) -> {
             if (method.getName().equals("write")
-                    && folder.list().stream().filter(name -> name.startsWith("incoming-")).count() >= room) {
+                    && folder.list().stream()
+                                    .filter(name -> name.startsWith("incoming-"))
+                                    .count()
+                            >= room) {
                 throw new IOException("free space is below disk.reserve");
             }
             return method.invoke(folder, args);

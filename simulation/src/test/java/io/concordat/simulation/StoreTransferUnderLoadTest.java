@@ -91,7 +91,11 @@ class StoreTransferUnderLoadTest {
     /** Commands arrive faster than the store, so the member never catches up. */
     @Test
     void repeatedTransfersDoNotFillTheDisk() {
-        fallBehind("pbft", 2, Map.of("snapshot.transfer-rate", "64KiB", "snapshot.trailing-log", "1"), Bytes.wrap(new byte[20_000]));
+        fallBehind(
+                "pbft",
+                2,
+                Map.of("snapshot.transfer-rate", "64KiB", "snapshot.trailing-log", "1"),
+                Bytes.wrap(new byte[20_000]));
         away.start();
         PaddedStore store = stores.of(away.number, 0);
         cluster.millisUntil("it has five stores", () -> store.received == 5);
@@ -177,7 +181,9 @@ class StoreTransferUnderLoadTest {
     }
 
     private List<Member> others() {
-        return cluster.members.stream().filter(each -> each.number != away.number).toList();
+        return cluster.members.stream()
+                .filter(each -> each.number != away.number)
+                .toList();
     }
 
     private long millisUntilCaughtUp() {

@@ -39,11 +39,12 @@ class ThinLinksTest {
     }
 
     private void keepWriting(ClientSession session) {
-        CompletableFuture<?> unused = session.submit(COMMAND, CrowdedCluster.LONG).thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Reply) {
-                written += COMMAND.length();
-                keepWriting(session);
-            }
-        });
+        CompletableFuture<?> unused = session.submit(COMMAND, CrowdedCluster.LONG)
+                .thenAccept(outcome -> {
+                    if (outcome instanceof Outcome.Reply) {
+                        written += COMMAND.length();
+                        keepWriting(session);
+                    }
+                });
     }
 }

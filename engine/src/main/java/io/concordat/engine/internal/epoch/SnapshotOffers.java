@@ -22,7 +22,9 @@ public final class SnapshotOffers {
         List<Integer> sourcesAmong(Collection<Integer> others) {
             return id.leastStoreBytes() == 0
                     ? sources
-                    : Stream.concat(sources.stream(), others.stream()).distinct().toList();
+                    : Stream.concat(sources.stream(), others.stream())
+                            .distinct()
+                            .toList();
         }
     }
 

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.engine.HostSetup;
-import io.concordat.runtime.Budget;
 import io.concordat.engine.internal.snapshot.PieceWindow;
+import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.Map;
