@@ -35,13 +35,19 @@ final class LargeCopies {
         if (bytes < LEAST_BYTES) {
             return true;
         }
-        Copy last = of(member).get(digest);
-        if (last != null && now - last.at() < last.pause()) {
+        if (!due(member, digest, now)) {
             return false;
         }
+        Copy last = of(member).get(digest);
         long pause = last == null ? firstPause(bytes) : Math.min(GROWTH * last.pause(), GROWTH * requestNanos);
         put(member, digest, new Copy(now, pause, false));
         return true;
+    }
+
+    /** Whether {@link #take} would agree. */
+    boolean due(int member, Hash digest, long now) {
+        Copy last = of(member).get(digest);
+        return last == null || now - last.at() >= last.pause();
     }
 
     /** The first copy is on its way to {@code member}. {@code byOther}: the primary has sent it, not this replica. */

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,7 +182,8 @@ final class PendingRequests {
         for (Pending request : sent) {
             if (left > 0
                     && core.now() - request.forwardedAt > core.config.forwardAgainNanos()
-                    && allowance.any(core.now())) {
+                    && allowance.any(core.now())
+                    && mayRepeat(request, view)) {
                 forward(request, view);
                 left--;
             }
@@ -212,7 +214,7 @@ final class PendingRequests {
         Bundle bundle = request.bundle;
         int bytes = bundle.encoded().length();
         int primary = core.quorums.primary(view);
-        if (bytes >= LargeCopies.LEAST_BYTES && proposed(bundle, view)) {
+        if (isLarge(bundle) && proposed(bundle, view)) {
             return;
         }
         if (first) {
@@ -222,6 +224,14 @@ final class PendingRequests {
             allowance.use(bytes);
             core.out.send(primary, new Forward(bundle));
         }
+    }
+
+    private boolean mayRepeat(Pending request, long view) {
+        return core.copies.due(core.quorums.primary(view), request.bundle.digest(), core.now());
+    }
+
+    private static boolean isLarge(Bundle bundle) {
+        return bundle.encoded().length() >= LargeCopies.LEAST_BYTES;
     }
 
     /** Whether the primary has shown that it has the bundle. */
@@ -256,7 +266,9 @@ final class PendingRequests {
         boolean repeated = forwarded.executedWithin(oldest.bundle.digest(), core.config.forwardAfterNanos());
         // The primary drops what exceeds its allowance and must not be suspected for that.
         if (!again && !repeated && allowance.any(core.now())) {
-            forward(oldest, core.view.number());
+            if (!wasSent || mayRepeat(oldest, core.view.number())) {
+                forward(oldest, core.view.number());
+            }
             return false;
         }
         return wasSent && core.now() - since > grace + proposalNanos();
@@ -400,7 +412,9 @@ final class PendingRequests {
         private long waitingBytes;
         private final SortedMap<Integer, Allowance> allowances = new TreeMap<>();
         /** When the last bundles were executed. */
-        private final Map<Hash, Long> executed = new LinkedHashMap<>();
+        private final Map<Hash, Execution> executed = new LinkedHashMap<>();
+
+        private record Execution(long at, Set<Integer> ignored) {}
 
         Forwarded(PbftCore core) {
             this.core = core;
@@ -413,6 +427,7 @@ final class PendingRequests {
             // Half of the time for which others do not forward an executed bundle (see PendingRequests.ignored).
             boolean settled = executedWithin(digest, core.config.forwardAfterNanos() / 2);
             if (settled
+                    || mayBeLate(sender, bundle)
                     || waiting.containsKey(digest)
                     || !allowance.take(bundle.encoded().length(), core.now())) {
                 return;
@@ -425,9 +440,18 @@ final class PendingRequests {
             }
         }
 
+        /**
+         * A large bundle can wait in a queue until long after its execution. So each replica's first copy since then is
+         * ignored. One whose client really asks again sends the next before its timeout.
+         */
+        private boolean mayBeLate(int sender, Bundle bundle) {
+            Execution known = executed.get(bundle.digest());
+            return known != null && isLarge(bundle) && known.ignored().add(sender);
+        }
+
         boolean executedWithin(Hash digest, long nanos) {
-            Long at = executed.get(digest);
-            return at != null && core.now() - at < nanos;
+            Execution known = executed.get(digest);
+            return known != null && core.now() - known.at() < nanos;
         }
 
         private void remove(Hash digest) {
@@ -462,7 +486,7 @@ final class PendingRequests {
                 Hash digest = bundle.digest();
                 remove(digest);
                 executed.remove(digest);
-                executed.put(digest, core.now());
+                executed.put(digest, new Execution(core.now(), isLarge(bundle) ? new TreeSet<>() : Set.of()));
             }
             while (executed.size() > MAX_EXECUTED) {
                 executed.remove(executed.keySet().iterator().next());

@@ -74,6 +74,31 @@ class LargeCopiesTest {
         assertThat(group.all).extracting(TestMember::view).containsOnly(1L);
     }
 
+    @Test
+    void copiesThatArriveLongAfterTheExecutionAreNotOrderedAgain() {
+        request();
+        group.pass(3_000);
+        for (int node = 2; node <= 4; node++) {
+            group.deliver(new TestGroup.Flight(node, 1, new Forward(bundle)));
+            group.pass(500);
+        }
+        assertThat(group.executed()).containsOnly(2L);
+    }
+
+    @Test
+    void aClientThatAsksOnlyTheBackupsAgainIsServedInTheSameView() {
+        request();
+        for (long executed = 3; executed <= 5; executed++) {
+            group.pass(500);
+            for (int node = 2; node <= 4; node++) {
+                group.member(node).step(new Event.BundlePending(bundle));
+            }
+            group.pass(1_200);
+            assertThat(group.executed()).containsOnly(executed);
+        }
+        assertThat(group.all).extracting(TestMember::view).containsOnly(0L);
+    }
+
     private void proposeWithoutTheFourth() {
         group.lose(flight -> flight.to() == 4 && isLarge(flight));
         group.member(1).step(new Event.Proposed(1, 0, List.of(bundle)));

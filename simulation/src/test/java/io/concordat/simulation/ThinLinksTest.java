@@ -20,22 +20,35 @@ class ThinLinksTest {
     private long written;
     private long sent;
 
+    private final CrowdedCluster cluster = new CrowdedCluster("pbft", 2, Map.of());
+
     @Test
     void theViewStaysAndEachCommandIsSentOnceToEachBackup() {
-        CrowdedCluster cluster = new CrowdedCluster("pbft", 2, Map.of());
-        cluster.millisUntilReady();
-        ClientSession session = cluster.await(cluster.client(1).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
-        cluster.world.network.observe((from, to, frame) -> sent += frame.length());
-        cluster.world.network.distance(MILLI, BYTES_PER_SECOND);
-
-        for (int writer = 0; writer < 4; writer++) {
-            keepWriting(session);
-        }
-        cluster.pass(SECONDS * 1_000);
+        write(BYTES_PER_SECOND, SECONDS);
 
         assertThat(cluster.members.stream().map(each -> each.term(1))).containsOnly(0L);
         assertThat(written).isGreaterThan(SECONDS * BYTES_PER_SECOND * 8 / 10);
         assertThat(sent).isLessThan(3 * written * 5 / 4);
+    }
+
+    @Test
+    void halfOfALinkCarriesNewCommandsAlsoWhenTheyTakeLongerThanTheRequestTimeout() {
+        long rate = 256 << 10;
+        write(rate, 40);
+
+        assertThat(written).isGreaterThan(40 * rate / 2);
+    }
+
+    private void write(long bytesPerSecond, int seconds) {
+        cluster.millisUntilReady();
+        ClientSession session = cluster.await(cluster.client(1).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
+        cluster.world.network.observe((from, to, frame) -> sent += frame.length());
+        cluster.world.network.distance(MILLI, bytesPerSecond);
+
+        for (int writer = 0; writer < 4; writer++) {
+            keepWriting(session);
+        }
+        cluster.pass(seconds * 1_000L);
     }
 
     private void keepWriting(ClientSession session) {
