@@ -8,6 +8,7 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.SlotWindow.Slot;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -486,7 +487,8 @@ final class PendingRequests {
                 Hash digest = bundle.digest();
                 remove(digest);
                 executed.remove(digest);
-                executed.put(digest, new Execution(core.now(), isLarge(bundle) ? new TreeSet<>() : Set.of()));
+                executed.put(
+                        digest, new Execution(core.now(), isLarge(bundle) ? new TreeSet<>() : Collections.emptySet()));
             }
             while (executed.size() > MAX_EXECUTED) {
                 executed.remove(executed.keySet().iterator().next());
