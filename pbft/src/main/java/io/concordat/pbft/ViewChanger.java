@@ -162,6 +162,21 @@ final class ViewChanger {
         return change != null && change.statement().view() > core.view.number();
     }
 
+    /**
+     * Whether only a later view can have a quorum. A replica that lost its state needs answers from those that have
+     * left, and they give none between views. In an idle group no request would end this view.
+     */
+    private boolean lacksVoters() {
+        if (silent.isEmpty() || core.now() - core.view.since() <= core.config.requestNanos()) {
+            return false;
+        }
+        long left = changes.values().stream()
+                .map(ViewChange::statement)
+                .filter(change -> change.view() > core.view.number() && !silent.contains(change.signer()))
+                .count();
+        return left > 0 && core.quorums.size() - left - silent.size() < core.quorums.quorum();
+    }
+
     /** Why this replica gives up the primary; null if it does not. */
     private @Nullable String suspicion(long oldestRequestSince) {
         String primary = "its primary, node " + core.view.primary() + ", ";
@@ -171,6 +186,8 @@ final class ViewChanger {
             return primary + "is proved Byzantine"; // it may be just fast enough to cause no timeout
         } else if (abandoned()) {
             return primary + "has left it";
+        } else if (lacksVoters()) {
+            return "too few members vote in it: some have left it, and others have lost their state";
         } else if (core.now() >= suspectAt) {
             return tooSlow
                     ? primary + "orders requests too slowly"

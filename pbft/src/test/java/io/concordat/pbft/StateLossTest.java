@@ -42,6 +42,19 @@ class StateLossTest {
         assertThat(group.member(2).protocol.idleNanos()).isPositive();
     }
 
+    @Test
+    void anIdleGroupLetsAMemberRecoverAlthoughAnotherHasLeftTheViewAlone() {
+        leavesAlone(2);
+        group.loseNothing();
+        group.member(3).wipe();
+        group.member(3).start();
+
+        group.pass(15_000);
+
+        assertThat(group.member(3).protocol.status().stateLost()).isFalse();
+        assertThat(group.all.stream().map(TestMember::view).distinct()).hasSize(1);
+    }
+
     private boolean waitsForACheckpoint(int node) {
         return group.sent.stream().anyMatch(f -> f.from() == node && f.message() instanceof Beat beat && beat.waits());
     }
