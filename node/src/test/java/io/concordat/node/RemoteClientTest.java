@@ -10,6 +10,7 @@ import io.concordat.api.Group;
 import io.concordat.api.Node;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.counter.CounterClient.CounterResult;
 import io.concordat.services.limiter.LocalLimiter;
@@ -74,6 +75,20 @@ class RemoteClientTest {
             int leader = members.firstEntry().getValue().status("ledger").leader();
             members.remove(leader).close();
             assertThat(ledger.submit(Bytes.utf8("second")).get(20, SECONDS)).isEqualTo(reply("2"));
+        }
+    }
+
+    @Test
+    void aLongTimeToLiveIsShortenedToALimitThatTheClientLearnsLater() throws Exception {
+        try (ConcordatClient client = ConcordatClient.connect(home.resolve("c/client.toml"))) {
+            client.setSessionTimeToLive(Duration.ofHours(1));
+            try (ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("c/admin.toml"))) {
+                admin.set("limits.session-life-seconds", "600");
+            }
+            Group ledger = client.group("ledger");
+            Outcome first = ledger.submit(Bytes.utf8("first")).get(20, SECONDS);
+            Outcome second = ledger.submit(Bytes.utf8("second")).get(20, SECONDS);
+            assertThat(List.of(first, second)).hasOnlyElementsOfType(Outcome.Reply.class);
         }
     }
 
