@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.concordat</groupId>
     <artifactId>concordat</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>concordat-core</artifactId>
   <name>Concordat consensus-core</name>

@@ -23,16 +23,16 @@ class EngineRevisionTest {
     }
 
     @Test
-    void aNewClusterBeginsWithRevisionThree() {
+    void aNewClusterBeginsWithTheNewestRevision() {
         try (TestCluster cluster =
                 TestCluster.raft(1).host("teller", Teller::new).start()) {
-            assertThat(cluster.configuration().revision()).isEqualTo(3);
+            assertThat(cluster.configuration().revision()).isEqualTo(4);
             assertThat(cluster.group("teller")
                             .submit(Bytes.EMPTY)
                             .join()
                             .orThrow()
                             .toUtf8())
-                    .isEqualTo("revision 3");
+                    .isEqualTo("revision 4");
         }
     }
 }

@@ -13,7 +13,7 @@ public final class Revisions {
     public static final int OLDEST = 2;
 
     /** New clusters begin with it, and {@code upgrade} leads to it. */
-    public static final int NEWEST = 3;
+    public static final int NEWEST = 4;
 
     /** No file and no configuration can hold this key. */
     private static final String SETTING = "epoch.revision";
