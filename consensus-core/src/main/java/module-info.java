@@ -27,6 +27,15 @@ module io.concordat.core {
             io.concordat.remote,
             io.concordat.simulation,
             io.concordat.storage;
+    exports io.concordat.error.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.etcd,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.services,
+            io.concordat.storage;
     exports io.concordat.runtime.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -7,6 +7,8 @@ import io.concordat.client.ClientException;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
+import io.concordat.error.internal.Causes;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.node.Json;
@@ -37,9 +39,10 @@ public final class CommandFailed extends RuntimeException {
     private final transient Map<String, Object> more = new LinkedHashMap<>();
 
     public CommandFailed(ErrorCode code, String message, String expected) {
-        this(code.name(), message, expected, code.next(), code.exit());
+        this(code.name(), message, expected, Advice.general(code), code.exit());
     }
 
+    /** {@code next} is shown unless the message has {@link Advice} of its own. */
     public CommandFailed(String code, String message, String expected, String next, int exit) {
         super(message.replaceFirst("^(?:" + Pattern.quote(code) + ": ){1,3}", ""));
         this.code = code;
@@ -78,7 +81,8 @@ public final class CommandFailed extends RuntimeException {
         } else if (e instanceof StartRefused refused) {
             return new CommandFailed(refused.code(), message, "");
         } else if (e instanceof StorageException storage) {
-            return new CommandFailed(storage.code(), message, "the directory of a stopped node");
+            boolean runs = storage.code() == ErrorCode.DIRECTORY_IN_USE;
+            return new CommandFailed(storage.code(), message, runs ? "the directory of a stopped node" : "");
         } else if (e instanceof ClientException client) {
             return new CommandFailed(client.code(), message, "");
         } else if (e instanceof LockFailedException lock) {
@@ -96,10 +100,11 @@ public final class CommandFailed extends RuntimeException {
         } else if (e instanceof InvalidPathException) {
             return usage(message, "a path in UTF-8, and a UTF-8 locale");
         } else if (e instanceof IOException) {
-            return new CommandFailed(ErrorCode.STORAGE_FAILED, e.toString(), "");
+            return new CommandFailed(ErrorCode.STORAGE_FAILED, Causes.plain(e), "");
         }
         StackTraceElement[] frames = e.getStackTrace();
-        return new CommandFailed(ErrorCode.INTERNAL, e + (frames.length == 0 ? "" : " at " + frames[0]), "");
+        return new CommandFailed(ErrorCode.INTERNAL, e + (frames.length == 0 ? "" : " at " + frames[0]), "")
+                .next("Please report it. CONCORDAT_TRACE=1 prints the stack trace.");
     }
 
     /** Owners that would wait for each other for ever. */
@@ -121,6 +126,14 @@ public final class CommandFailed extends RuntimeException {
         return this;
     }
 
+    /** The same error, with advice that fits its cause. */
+    public CommandFailed next(String advice) {
+        String message = String.valueOf(getMessage());
+        int end = firstLineEnd(message);
+        String advised = Advice.with(message.substring(0, end), advice) + message.substring(end);
+        return new CommandFailed(code, advised, expected, next, exit).with(more);
+    }
+
     /** The same error under another exit status. */
     public CommandFailed exiting(int status) {
         return new CommandFailed(code, String.valueOf(getMessage()), expected, next, status).with(more);
@@ -135,11 +148,22 @@ public final class CommandFailed extends RuntimeException {
         return exit;
     }
 
+    /** What a message quotes after its first line, such as a log, is left as it is. */
+    private static int firstLineEnd(String message) {
+        return message.indexOf('\n') < 0 ? message.length() : message.indexOf('\n');
+    }
+
     public String line(boolean json) {
-        String message = String.valueOf(getMessage());
+        String whole = String.valueOf(getMessage());
+        String own = whole.substring(0, firstLineEnd(whole));
+        String advice = Advice.in(own);
+        return line(json, Advice.without(own) + whole.substring(own.length()), advice.isEmpty() ? next : advice);
+    }
+
+    private String line(boolean json, String message, String advice) {
         if (json) {
             Map<String, Object> object =
-                    Json.object("error", code, "message", message, "expected", expected, "next", next);
+                    Json.object("error", code, "message", message, "expected", expected, "next", advice);
             object.putAll(more);
             return PlainText.line(Json.of(object));
         }
@@ -151,7 +175,7 @@ public final class CommandFailed extends RuntimeException {
         int end = message.indexOf('\n');
         String first = end < 0 ? message : message.substring(0, end);
         String right = expected.isEmpty() ? "" : " (expected: " + PlainText.line(expected) + ")";
-        String hints = right + (next.isEmpty() ? "" : ". " + next);
+        String hints = right + (advice.isEmpty() ? "" : ". " + PlainText.line(advice));
         return "error " + code + ": "
                 + (first.endsWith(".") && !hints.isEmpty() ? first.substring(0, first.length() - 1) : first) + hints
                 + (end < 0 ? "" : message.substring(end));

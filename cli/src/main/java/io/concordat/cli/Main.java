@@ -30,6 +30,7 @@ import io.concordat.cli.internal.Arguments;
 import io.concordat.cli.lock.LockCommands;
 import io.concordat.cli.proof.EvidenceCommand;
 import io.concordat.cli.proof.VerifyCommand;
+import io.concordat.error.ErrorCode;
 import io.concordat.files.EditDistance;
 import java.io.IOException;
 import java.io.InputStream;
@@ -270,7 +271,9 @@ public final class Main implements Runnable {
                 expected = SEPARATOR;
             }
         }
-        return failed(CommandFailed.usage(String.valueOf(e.getMessage()).replace('\n', ' '), expected), args);
+        CommandFailed failure =
+                CommandFailed.usage(String.valueOf(e.getMessage()).replace('\n', ' '), expected);
+        return failed(expected.contains("--help") ? failure : failure.next(ErrorCode.USAGE.next()), args);
     }
 
     /** Without it, the words of the command that {@code lock} is to start are read as options and subcommands. */

@@ -7,9 +7,13 @@ import io.concordat.api.OutcomeException;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +98,49 @@ class ErrorsTest {
     void aMessageThatIsASentenceEndsWithOneFullStop() {
         assertThat(CommandFailed.of("NO_LIMIT", "").line(false))
                 .isEqualTo("error NO_LIMIT: No limit is stored for this name. " + ErrorCode.NO_LIMIT.next());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"USAGE", "WRONG_CONFIGURATION", "WRONG_VERSION", "WRONG_IDENTITY", "STORAGE_FAILED", "CONNECTION_LOST"})
+    void aCodeWithManyCausesAddsNoAdvice(String code) {
+        assertThat(CommandFailed.of(code, "it went wrong").line(false)).isEqualTo("error " + code + ": it went wrong");
+        assertThat(JsonText.object(CommandFailed.of(code, "it went wrong").line(true)))
+                .containsEntry("next", "");
+    }
+
+    @Test
+    void theAdviceOfQuotedMessagesEndsTheErrorOnce() {
+        String taken = Advice.with("the port is taken", "Free it.");
+        CommandFailed failure = CommandFailed.of("NO_QUORUM", "refused; node 1: " + taken + "; node 2: " + taken);
+        String message = "refused; node 1: the port is taken; node 2: the port is taken";
+
+        assertThat(failure.line(false)).isEqualTo("error NO_QUORUM: " + message + ". Free it.");
+        assertThat(JsonText.object(failure.line(true)))
+                .containsEntry("message", message)
+                .containsEntry("next", "Free it.");
+    }
+
+    @Test
+    void adviceComesBeforeAQuotedLog() {
+        assertThat(CommandFailed.of("NOT_READY", "node 2 ended\nits log")
+                        .next("Start it.")
+                        .line(false))
+                .isEqualTo("error NOT_READY: node 2 ended. Start it.\nits log");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "finishConnect(..) failed with error(-111): Connection refused: /10.0.0.1:7|Connection refused: 10.0.0.1:7",
+                "bind(..) failed: Address already in use|Address already in use",
+                "java.io.IOException: No space left on device|No space left on device",
+                "cannot open: /var/lib/c|cannot open: /var/lib/c",
+                "|closed channel"
+            })
+    void aCauseNamesNoSystemCallAndNoClass(@Nullable String message, String shown) {
+        IOException thrown = message == null ? new ClosedChannelException() : new IOException(message);
+        assertThat(CommandFailed.of(thrown).line(false)).isEqualTo("error STORAGE_FAILED: " + shown);
     }
 
     @Test

@@ -96,7 +96,7 @@ final class Messages {
         if (failure instanceof ClientException e) {
             return e.code() == ErrorCode.TIMEOUT
                     ? new Outcome.Unknown(String.valueOf(e.getMessage()))
-                    : new Outcome.Refused(e.code().name(), String.valueOf(e.getMessage()));
+                    : new Outcome.Refused(e.code().name(), e.reason());
         }
         if (answer instanceof Answer.QueryAnswer query) {
             return query.failure().none()

@@ -7,8 +7,17 @@ public final class OutcomeException extends RuntimeException {
     private final transient Outcome outcome;
 
     public OutcomeException(Outcome outcome) {
-        super(outcome.toString());
+        super(describe(outcome));
         this.outcome = outcome;
+    }
+
+    private static String describe(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused) {
+            return refused.code() + ": " + refused.message();
+        }
+        return outcome instanceof Outcome.Unknown unknown
+                ? "the outcome is unknown: " + unknown.message()
+                : outcome.toString();
     }
 
     public Outcome outcome() {

@@ -35,7 +35,13 @@ public enum ErrorCode {
             3,
             "A limit of the node is reached; the request was rejected.",
             "Send less, or later; see limits.*."),
-    NO_SPACE(Outcome.REFUSED, true, 3, "The node's disk is nearly full.", "Free disk space. Reads still work."),
+    NO_SPACE(
+            Outcome.REFUSED,
+            true,
+            3,
+            "The node's disk is nearly full.",
+            "Reads still work. Enlarge the volume or delete other files on it; `concordat snapshot save` frees the log"
+                    + " and old snapshots. The node continues by itself."),
     NO_SUCH_NODE(
             Outcome.REFUSED, false, 2, "The group has no such member.", "`concordat member ls` lists the members."),
     TRANSFER_FAILED(
@@ -98,7 +104,12 @@ public enum ErrorCode {
             2,
             "No limit is stored for this name.",
             "Give --rate and --per, or store one with `limit set`."),
-    WRONG_CLUSTER(Outcome.REFUSED, false, 8, "The other side belongs to another cluster.", "Check --cluster."),
+    WRONG_CLUSTER(
+            Outcome.REFUSED,
+            false,
+            8,
+            "A node, directory or file belongs to another cluster.",
+            "Check --cluster, the addresses in cluster.toml, or the path that the message names."),
     WRONG_IDENTITY(
             Outcome.REFUSED,
             false,
@@ -109,9 +120,15 @@ public enum ErrorCode {
             Outcome.REFUSED,
             false,
             8,
-            "The agreed configuration differs.",
-            "Use the same cluster.toml on all nodes, and change a running cluster with `concordat config set`."),
-    WRONG_VERSION(Outcome.REFUSED, false, 8, "The versions do not overlap.", "Upgrade the older side."),
+            "The configurations of two nodes differ, a node cannot run a change, or another change came first.",
+            "The message names the cause. All nodes need the same cluster.toml; `concordat config set` changes a running"
+                    + " cluster."),
+    WRONG_VERSION(
+            Outcome.REFUSED,
+            false,
+            8,
+            "A release, engine revision or version of a service is needed that is missing or not active.",
+            "Install the release that the message names. `concordat upgrade` activates what all voters have."),
     DIRECTORY_IN_USE(Outcome.REFUSED, false, 1, "Another process holds the node directory.", "Stop it first."),
     STORAGE_FAILED(
             Outcome.UNKNOWN, false, 1, "The disk failed or is corrupt; the replica has stopped.", "Look at the disk."),
@@ -226,6 +243,7 @@ public enum ErrorCode {
         return meaning;
     }
 
+    /** What helps in general. If the code has several causes, the message of an error says what helps there. */
     public String next() {
         return next;
     }

@@ -3,6 +3,7 @@ package io.concordat.net;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Causes;
 import io.concordat.net.Hello.ConnectionRole;
 import io.concordat.net.Hello.RejectReason;
 import io.concordat.transport.Frame;
@@ -15,7 +16,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -134,8 +134,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
                 return new RejectReason(ErrorCode.MALFORMED, String.valueOf(at.getMessage()));
             }
         }
-        return new RejectReason(
-                ErrorCode.CONNECTION_LOST, Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+        return new RejectReason(ErrorCode.CONNECTION_LOST, Causes.plain(cause));
     }
 
     private void fail(ChannelHandlerContext ctx, RejectReason refusal) {

@@ -111,7 +111,7 @@ public final class GuestTransport implements AutoCloseable {
                 cause -> here.completeExceptionally(new IOException(shortened(cause), cause)));
     }
 
-    /** Netty adds the system call and the address. */
+    /** Netty adds the address. */
     private static String shortened(Throwable cause) {
         String reason = ClientHandshake.explain(cause).message();
         return reason.contains("Connection refused") ? "connection refused" : reason;

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import io.concordat.error.internal.Causes;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -50,10 +51,7 @@ final class HttpListener implements AutoCloseable {
         if (!bound.isSuccess()) {
             close();
             throw new IOException(
-                    address.isUnresolved()
-                            ? "the name does not resolve"
-                            : bound.cause().getMessage(),
-                    bound.cause());
+                    address.isUnresolved() ? "the name does not resolve" : Causes.plain(bound.cause()), bound.cause());
         }
     }
 

@@ -4,6 +4,7 @@ import io.concordat.api.Condition;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.HttpExchange.Answer;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -70,7 +71,11 @@ final class HttpPort implements AutoCloseable {
             return new HttpPort(new InetSocketAddress(host, port), node, settings);
         } catch (IOException e) {
             throw new StartRefused(
-                    ErrorCode.USAGE, "the HTTP port " + host + ":" + port + " cannot be opened: " + e.getMessage(), e);
+                    ErrorCode.USAGE,
+                    Advice.with(
+                            "the HTTP port " + host + ":" + port + " cannot be opened: " + e.getMessage(),
+                            "Free that port, or change http.listen or http.enabled in node.toml."),
+                    e);
         }
     }
 

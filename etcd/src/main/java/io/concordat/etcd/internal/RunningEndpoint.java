@@ -4,6 +4,8 @@ import io.concordat.api.Group;
 import io.concordat.api.ServiceFront;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
+import io.concordat.error.internal.Causes;
 import io.concordat.etcd.internal.calls.AppliedViews;
 import io.concordat.etcd.internal.calls.Backend;
 import io.concordat.etcd.internal.calls.Calls;
@@ -80,9 +82,14 @@ public final class RunningEndpoint implements AutoCloseable {
     }
 
     private static StartRefused cannotOpen(InetSocketAddress address, IOException e) {
-        String why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
+        String why = Causes.plain(e.getCause() == null ? e : e.getCause());
         String where = address.getHostString() + ":" + address.getPort();
-        return new StartRefused(ErrorCode.NOT_READY, "the etcd port " + where + " cannot be opened: " + why, e);
+        return new StartRefused(
+                ErrorCode.NOT_READY,
+                Advice.with(
+                        "the etcd port " + where + " cannot be opened: " + why,
+                        "Free that port, or set etcd.listen in the node's node.toml."),
+                e);
     }
 
     /** {@code mounted}: whether the store is one of the group's services, and not its only machine. */

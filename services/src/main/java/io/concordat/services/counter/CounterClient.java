@@ -7,6 +7,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.services.ServiceCatalog.CounterProvider;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
@@ -81,7 +82,7 @@ public final class CounterClient {
             return unknownCommand
                     ? new CounterResult.Refused(
                             ErrorCode.WRONG_VERSION.name(),
-                            "adding with an expiry needs engine revision 3; run `concordat upgrade`",
+                            Advice.with("adding with an expiry needs engine revision 3", "Run `concordat upgrade`."),
                             null)
                     : result;
         });
