@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a group of one. It has no administrator, so its program decides: a start activates the newest versions and the
- * settings that the program has, by an ordinary change.
+ * settings that the program has, by an ordinary change. The newest engine revision comes with such a change but is no
+ * reason for one, so a program that only takes a newer library can go back to the older one.
  */
 final class SingleMember {
     /** It includes the rest of a long replay. */
@@ -89,10 +90,6 @@ final class SingleMember {
         for (GroupDefinition group : present.groups()) {
             next = next.withGroup(group.with(List.of(), List.of(machines.newest(group.name()))));
         }
-        if (local.changes()) {
-            // Alone it is no reason to convert a directory that an earlier release can still open.
-            next = next.withRevision(Revisions.NEWEST);
-        }
         ClusterMember self = present.roster().members().get(0);
         return address == null ? next : next.withMember(self.at(address.host(), address.port(), address.port() + 1));
     }
@@ -100,7 +97,7 @@ final class SingleMember {
     private void change(LocalMember member, @Nullable HostAddress address) throws StartRefused {
         try {
             member.changes()
-                    .change(next -> wanted(next, member.local, address), CHANGE)
+                    .change(next -> wanted(next, member.local, address).withRevision(Revisions.NEWEST), CHANGE)
                     .get();
         } catch (ExecutionException e) {
             ErrorCode code = e.getCause() instanceof ClientException known ? known.code() : ErrorCode.INTERNAL;

@@ -1,6 +1,7 @@
 package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -28,10 +29,9 @@ import java.util.Objects;
 final class SingleMemberFile {
     static final int MEMBER = 1;
     private static final String NAME = "member.key";
-    private static final String FORMAT = "concordat-member 3";
 
-    /** The same, for a group that began with engine revision 2. */
-    private static final String OF_REVISION_2 = "concordat-member 2";
+    /** The head of the file. The engine revision with which the group began follows it. */
+    private static final String FORMAT = "concordat-member ";
 
     /** Without an administrator's key; see {@link ReleasedSingleMember}. */
     private static final String RELEASED = "concordat-member 1";
@@ -102,9 +102,17 @@ final class SingleMemberFile {
             boolean released = !lines.isEmpty() && lines.get(0).equals(RELEASED);
             int firstGroup = released ? 5 : 6;
             if (lines.size() <= firstGroup
-                    || !(released || List.of(FORMAT, OF_REVISION_2).contains(lines.get(0)))
+                    || !lines.get(0).matches(FORMAT + "[1-9][0-9]{0,3}")
                     || !(lines.get(1).equals("new") || lines.get(1).equals("made"))) {
-                throw new IllegalArgumentException("its head is not " + FORMAT);
+                throw new IllegalArgumentException("its head is not " + FORMAT + Revisions.NEWEST);
+            }
+            int revision =
+                    released ? Revisions.OLDEST : Integer.parseInt(lines.get(0).substring(FORMAT.length()));
+            if (revision > Revisions.NEWEST) {
+                throw new StartRefused(
+                        ErrorCode.WRONG_VERSION,
+                        file + " was written by a later release, with engine revision " + revision
+                                + "; nothing was touched");
             }
             return new LocalCluster(
                     hex(lines.get(2), 16),
@@ -113,7 +121,7 @@ final class SingleMemberFile {
                     released ? Ed25519Signer.newSeed() : hex(lines.get(5), 32),
                     LocalCluster.numbered(lines.subList(firstGroup, lines.size())),
                     released ? 1 : 0,
-                    lines.get(0).equals(FORMAT) ? 3 : 2);
+                    revision);
         } catch (IllegalArgumentException e) {
             throw new StartRefused(ErrorCode.STORAGE_FAILED, file + " is damaged: " + e.getMessage(), e);
         }
@@ -128,7 +136,7 @@ final class SingleMemberFile {
 
     private static void write(Path file, LocalCluster cluster, boolean made) throws IOException {
         List<String> lines = new ArrayList<>(List.of(
-                cluster.revision() == 2 ? OF_REVISION_2 : FORMAT,
+                FORMAT + cluster.revision(),
                 made ? "made" : "new",
                 cluster.id().toHex(),
                 cluster.memberSeeds().get(0).toHex(),
