@@ -2,9 +2,12 @@ package io.concordat.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -14,11 +17,18 @@ class ReleasedFlagsTest {
     private static final CommandLine PROGRAM = Main.whole();
 
     @ParameterizedTest
-    @ValueSource(strings = {"ada2ab9", "067ddcb0"})
+    @ValueSource(strings = {"0.1", "0.2", "0.3"})
     void everyReleasedCommandAndFlagStillExists(String release) throws IOException {
         assertThat(Files.readAllLines(Path.of("src/test/resources/released", release, "flags.txt")))
                 .isNotEmpty()
                 .allSatisfy(ReleasedFlagsTest::exists);
+    }
+
+    @Test
+    void everyReleasedSettingStillExists() throws IOException {
+        assertThat(ConfigKeys.all())
+                .map(ConfigKey::name)
+                .containsAll(Files.readAllLines(Path.of("src/test/resources/released/0.3/settings.txt")));
     }
 
     private static void exists(String line) {

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 final class ExportedApi {
     private static final Pattern OWN_TYPE = Pattern.compile("~([\\w$]+(\\.[\\w$]+)*)");
 
+    /** Each public type outside {@code internal} is exported. The Spring starter has a test of its own. */
+    private static final List<String> AUTOMATIC_MODULES = List.of("jepsen", "etcd");
+
     private ExportedApi() {}
 
     /** Prints {@code api.txt} for the checkout {@code args[0]}, whose classes must be on the class path. */
@@ -26,7 +29,7 @@ final class ExportedApi {
         Path root = Path.of(args[0]);
         Map<String, Set<String>> api = modules(root);
         for (Path classes : outputs(root)) {
-            boolean wholeModule = classes.startsWith(root.resolve("jepsen"));
+            boolean wholeModule = AUTOMATIC_MODULES.stream().anyMatch(name -> classes.startsWith(root.resolve(name)));
             for (String name : classNames(classes)) {
                 String export = "exports " + name.substring(0, name.lastIndexOf('.'));
                 if ((wholeModule && !name.contains(".internal."))

@@ -65,7 +65,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs in the style of the first release's pages. This file also compiles against ada2ab9: keep its names. */
+/** Programs in the style of the first release's pages. This file also compiles against 0.1: keep its names. */
 @SuppressWarnings("deprecation")
 class FirstReleaseProgramsTest {
     @RegisterExtension

@@ -21,7 +21,7 @@ class MigrationTest {
     @ParameterizedTest
     @ValueSource(strings = {"IDENTITY.part", "slots/0.part", "slots/1.part"})
     void aMigrationThatStopsAtAnyStepIsCompletedByTheNextStart(String step, @TempDir Path home) throws Exception {
-        try (Sample sample = new Sample("ada2ab9/alone-stopped", home)) {
+        try (Sample sample = new Sample("0.1/alone-stopped", home)) {
             Path data = home.resolve("data");
             Path partial = Files.createDirectory(data.resolve(step));
             assertThatThrownBy(sample::startAlone)
@@ -42,7 +42,7 @@ class MigrationTest {
 
     @Test
     void aDamagedDirectoryIsRefusedAndKeepsItsFormat(@TempDir Path home) throws Exception {
-        try (Sample sample = new Sample("ada2ab9/alone-stopped", home)) {
+        try (Sample sample = new Sample("0.1/alone-stopped", home)) {
             Files.write(home.resolve("data/slots/1"), new byte[1_024]);
             assertThatThrownBy(sample::startAlone).hasMessageContaining("not what was sealed");
             assertThat(Files.readString(home.resolve("data/IDENTITY"))).startsWith("concordat-data 1\n");
@@ -51,7 +51,7 @@ class MigrationTest {
 
     @Test
     void verifyReadsFormatOneWithoutMigratingIt(@TempDir Path directory) throws Exception {
-        try (Sample sample = new Sample("ada2ab9/pbft-stopped", directory)) {
+        try (Sample sample = new Sample("0.1/pbft-stopped", directory)) {
             sample.assertVerified();
             assertThat(directory.resolve("node-1/data/slots/0")).hasSize(1_024);
         }
@@ -59,7 +59,7 @@ class MigrationTest {
 
     @Test
     void aLateOrDamagedOriginFileIsRefusedWithAdvice(@TempDir Path directory) throws Exception {
-        try (Sample sample = new Sample("ada2ab9/raft-stopped", directory)) {
+        try (Sample sample = new Sample("0.1/raft-stopped", directory)) {
             Path lost = directory.resolve("node-1");
             DurableFiles.deleteTree(lost.resolve("data"));
             sample.start(lost);
@@ -75,7 +75,7 @@ class MigrationTest {
 
     @Test
     void aNodeThatNeverRanGetsTheFirstEntryOfFormatOne(@TempDir Path directory) throws Exception {
-        try (Sample sample = new Sample("ada2ab9/raft-unused", directory)) {
+        try (Sample sample = new Sample("0.1/raft-unused", directory)) {
             Path home = directory.resolve("node-1");
             sample.start(home);
             sample.stop();
@@ -90,7 +90,7 @@ class MigrationTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft-unused", "raft-stopped", "raft-killed", "pbft-stopped", "pbft-killed"})
     void aMemberThatLosesItsDataAfterwardsIsFilledAgain(String name, @TempDir Path directory) throws Exception {
-        try (Sample sample = new Sample("ada2ab9/" + name, directory)) {
+        try (Sample sample = new Sample("0.1/" + name, directory)) {
             sample.assertVerified();
             sample.startCluster();
             sample.run("counter add later").exits(0);

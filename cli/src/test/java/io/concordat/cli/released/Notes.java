@@ -9,7 +9,21 @@ import java.io.InputStream;
 
 /** Appends each command to a structure of its own. The stored samples were written with this machine. */
 final class Notes implements StateMachine {
+    private final String version;
     private Bytes text = Bytes.EMPTY;
+
+    Notes() {
+        this("1");
+    }
+
+    Notes(String version) {
+        this.version = version;
+    }
+
+    @Override
+    public String version() {
+        return version;
+    }
 
     @Override
     public Bytes apply(Command command) {

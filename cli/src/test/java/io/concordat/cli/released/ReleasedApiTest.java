@@ -5,36 +5,58 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.cli.gates.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The stored list describes a release and never changes. If this test fails, add and deprecate instead. */
 class ReleasedApiTest {
-    @Test
-    void everyReleasedSignatureStillExists() throws IOException {
-        String stored = Files.readString(Path.of("src/test/resources/released/067ddcb0/api.txt"));
-        Map<String, Set<String>> modules = ExportedApi.modules(SourceTree.root());
+    private static final String MODULE = "module ";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2", "0.3"})
+    void everyReleasedSignatureStillExists(String release) throws IOException {
+        Map<String, List<String>> types = stored(release, name -> !name.startsWith(MODULE));
         List<String> breaks = new ArrayList<>();
-        for (String block : stored.split("\n(?=\\S)", -1)) {
-            List<String> lines = block.lines().map(String::strip).toList();
-            String name = lines.get(0);
-            List<String> released = lines.subList(1, lines.size());
-            if (name.startsWith("module ")) {
-                assertThat(modules.get(name)).as(name).containsAll(released);
-                continue;
-            }
+        types.forEach((name, released) -> {
             try {
                 Signatures.breaks(released, ExportedApi.load(name)).forEach(why -> breaks.add(name + ": " + why));
             } catch (ClassNotFoundException e) {
                 breaks.add(name + ": removed");
             }
-        }
-        assertThat(stored).contains("\nio.concordat.api.StateMachine");
+        });
+        assertThat(types).containsKey("io.concordat.api.StateMachine");
         assertThat(breaks).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2", "0.3"})
+    void everyReleasedModuleStillExportsItsPackages(String release) throws IOException {
+        Map<String, Set<String>> modules = ExportedApi.modules(SourceTree.root());
+
+        assertThat(stored(release, name -> name.startsWith(MODULE)))
+                .isNotEmpty()
+                .allSatisfy((name, released) ->
+                        assertThat(modules.get(name)).as(name).containsAll(released));
+    }
+
+    /** The lines of each chosen module or type, by its name. */
+    private static Map<String, List<String>> stored(String release, Predicate<String> chosen) throws IOException {
+        Map<String, List<String>> blocks = new TreeMap<>();
+        for (String block :
+                Files.readString(Sample.STORED.resolve(release + "/api.txt")).split("\n(?=\\S)", -1)) {
+            List<String> lines = block.lines().map(String::strip).toList();
+            if (chosen.test(lines.get(0))) {
+                blocks.put(lines.get(0), lines.subList(1, lines.size()));
+            }
+        }
+        return blocks;
     }
 
     @Test

@@ -10,7 +10,9 @@ import io.concordat.cli.Ran;
 import io.concordat.config.Limits;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
+import io.concordat.node.ClusterRestore;
 import io.concordat.node.PortAllocator;
+import io.concordat.node.RunningNode;
 import io.concordat.services.ServiceCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
@@ -36,15 +39,33 @@ final class Sample implements AutoCloseable {
     /** How many counters, notes and orders each sample holds. */
     static final int VALUES = 45;
 
+    /** As in the directories of {@code init}; the etcd endpoint has the fourth port of a node. */
+    private static final int PORTS_PER_NODE = 10;
+
     private final String name;
     private final Path directory;
+    private final int firstPort = PortAllocator.freeRun(4 * PORTS_PER_NODE);
     private final List<Node> running = new ArrayList<>();
 
     /** Unpacks {@code RELEASE/NAME}. Only the ports are changed. */
     Sample(String name, Path directory) throws IOException {
         this.name = name;
         this.directory = directory;
-        int firstPort = PortAllocator.freeRun(8);
+        unpack();
+    }
+
+    /** A directory that this build has restored from the backup {@code RELEASE/NAME}, with one member. */
+    Sample(String name, Path directory, Path backup) throws IOException {
+        this.name = name;
+        this.directory = directory;
+        ClusterRestore.from(backup)
+                .nodes(1)
+                .set("protocol", "raft")
+                .basePort(firstPort)
+                .into(directory);
+    }
+
+    private void unpack() throws IOException {
         try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(STORED.resolve(name + ".zip")))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
@@ -54,25 +75,40 @@ final class Sample implements AutoCloseable {
                     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
                 }
                 if (file.endsWith(ClusterFile.NAME)) {
-                    AtomicInteger port = new AtomicInteger(firstPort);
-                    Files.writeString(
-                            file,
-                            Pattern.compile("-port = \\d+")
-                                    .matcher(Files.readString(file))
-                                    .replaceAll(found -> "-port = " + port.getAndIncrement()));
+                    Files.writeString(file, withFreePorts(Files.readString(file)));
                 }
             }
         }
     }
 
+    private String withFreePorts(String clusterToml) {
+        AtomicInteger node = new AtomicInteger();
+        return Pattern.compile("peer-port = \\d+\nclient-port = \\d+")
+                .matcher(clusterToml)
+                .replaceAll(found -> {
+                    int port = peerPort(node.incrementAndGet());
+                    return "peer-port = " + port + "\nclient-port = " + (port + 1);
+                });
+    }
+
+    int peerPort(int node) {
+        return firstPort + PORTS_PER_NODE * (node - 1);
+    }
+
     /** That release had no limiter, no typed machines, and no groups of users in clusters. */
     boolean isFormatOne() {
-        return name.startsWith("ada2ab9");
+        return name.startsWith("0.1");
+    }
+
+    /** Durable stores and the service etcd came with release 0.3. */
+    private boolean hasDiary() {
+        return !isFormatOne() && !name.startsWith("0.2");
     }
 
     List<Path> homes() {
-        return IntStream.rangeClosed(1, name.contains("pbft") ? 4 : 3)
+        return IntStream.rangeClosed(1, 4)
                 .mapToObj(node -> directory.resolve("node-" + node))
+                .filter(Files::isDirectory)
                 .toList();
     }
 
@@ -82,12 +118,36 @@ final class Sample implements AutoCloseable {
         }
     }
 
+    /** Unpacking has made copies. From format 2 on, a node takes the copy of a crashed directory for a state loss. */
+    void acceptCopies() throws StartRefused, IOException {
+        if (name.endsWith("killed") && !isFormatOne()) {
+            for (Path home : homes()) {
+                RunningNode.acceptMoved(home);
+            }
+        }
+    }
+
     Node start(Path home) throws StartRefused, IOException {
         if (Files.notExists(home.resolve("client.toml"))) {
             // Nodes of format 1 were never embedded, so they got no client key.
             Files.copy(directory.resolve("client.toml"), home.resolve("client.toml"));
         }
-        return start(Concordat.node(home));
+        NodeBuilder builder = Concordat.node(home);
+        Path secret = directory.resolve("secret");
+        if (Files.exists(secret)) {
+            builder.peers("a=127.0.0.1:" + peerPort(1) + ",b=127.0.0.1:" + peerPort(2) + ",c=127.0.0.1:" + peerPort(3))
+                    .self(List.of("a", "b", "c").get(homes().indexOf(home)))
+                    .secret(secret);
+        }
+        return start(withDiary(builder, home));
+    }
+
+    private NodeBuilder withDiary(NodeBuilder builder, Path home) throws IOException {
+        if (!hasDiary()) {
+            return builder;
+        }
+        TextStore store = new TextStore(home.resolveSibling(home.getFileName() + "-store"));
+        return builder.host("diary", () -> new Diary(store));
     }
 
     private Node start(NodeBuilder builder) throws StartRefused {
@@ -98,14 +158,24 @@ final class Sample implements AutoCloseable {
         return node;
     }
 
-    Node startAlone() throws StartRefused {
-        return startWithOwnGroups(Concordat.node(directory).raft("a=127.0.0.1:7400"));
+    Node startAlone() throws StartRefused, IOException {
+        return startAlone(UnaryOperator.identity());
+    }
+
+    Node startAlone(UnaryOperator<NodeBuilder> options) throws StartRefused, IOException {
+        Path home = hasDiary() ? directory.resolve("alone") : directory;
+        NodeBuilder builder = withOwnGroups(Concordat.node(home).raft("a=127.0.0.1:7400"));
+        return start(options.apply(withDiary(builder, home)));
     }
 
     /** With the groups of a group of one. */
     Node startWithOwnGroups(NodeBuilder builder) throws StartRefused {
-        return start(builder.host("notes", Notes::new)
-                .host("main", () -> ServiceCatalog.onClassPath().mount(List.of("counter", "lock"), Limits.DEFAULTS)));
+        return start(withOwnGroups(builder));
+    }
+
+    private static NodeBuilder withOwnGroups(NodeBuilder builder) {
+        return builder.host("notes", Notes::new)
+                .host("main", () -> ServiceCatalog.onClassPath().mount(List.of("counter", "lock"), Limits.DEFAULTS));
     }
 
     Node firstNode() {

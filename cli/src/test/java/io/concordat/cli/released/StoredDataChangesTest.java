@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Node;
+import io.concordat.change.internal.Revisions;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
 import io.concordat.files.ClientFile;
@@ -35,7 +36,7 @@ class StoredDataChangesTest {
     private final int port = PortAllocator.freeRun(20);
 
     @ParameterizedTest
-    @ValueSource(strings = {"067ddcb0/alone-killed", "ada2ab9/alone-stopped"})
+    @ValueSource(strings = {"0.2/alone-killed", "0.1/alone-stopped"})
     void aGroupOfOneGetsPortsAndHandsItsDataToAnAddedMember(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.startAlone();
@@ -56,7 +57,7 @@ class StoredDataChangesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"067ddcb0/pbft-stopped", "ada2ab9/raft-stopped"})
+    @ValueSource(strings = {"0.2/pbft-stopped", "0.1/raft-stopped"})
     void aClusterReplacesAMember(String name) throws Exception {
         try (Sample sample = new Sample(name, directory);
                 ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN))) {
@@ -72,13 +73,13 @@ class StoredDataChangesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"067ddcb0/pbft-stopped", "ada2ab9/raft-stopped"})
+    @ValueSource(strings = {"0.2/pbft-stopped", "0.1/raft-stopped"})
     void aClusterKeepsEveryValueOverItsUpgradeAndTheNextStart(String name) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.startCluster();
             assertThat(sample.firstNode().configuration().revision()).isEqualTo(2);
 
-            assertThat(sample.run("upgrade").exits(0).object()).containsEntry("revision", 3L);
+            assertThat(sample.run("upgrade").exits(0).object()).containsEntry("revision", (long) Revisions.NEWEST);
 
             StoredDataTest.assertEveryValue(sample);
             sample.run("snapshot save --all").exits(0);
@@ -92,7 +93,7 @@ class StoredDataChangesTest {
 
     @Test
     void aRevisionThatWasEditedIntoTheClusterFileIsRefused() throws Exception {
-        try (Sample sample = new Sample("067ddcb0/raft-stopped", directory)) {
+        try (Sample sample = new Sample("0.2/raft-stopped", directory)) {
             Path file = sample.homes().get(0).resolve(ClusterFile.NAME);
             Files.writeString(file, ClusterFile.read(file).withRevision(3).write());
 

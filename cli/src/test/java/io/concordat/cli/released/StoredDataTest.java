@@ -8,7 +8,6 @@ import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.cli.Ran;
-import io.concordat.node.RunningNode;
 import io.concordat.services.counter.CounterClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,12 +24,12 @@ class StoredDataTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "067ddcb0/raft-stopped",
-                "067ddcb0/raft-killed",
-                "067ddcb0/pbft-stopped",
-                "067ddcb0/pbft-killed",
-                "ada2ab9/raft-stopped",
-                "ada2ab9/pbft-killed"
+                "0.2/raft-stopped",
+                "0.2/raft-killed",
+                "0.2/pbft-stopped",
+                "0.2/pbft-killed",
+                "0.1/raft-stopped",
+                "0.1/pbft-killed"
             })
     void aClusterContinuesWithEveryValue(String name, @TempDir Path directory) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
@@ -38,12 +37,7 @@ class StoredDataTest {
                 Ran.json("verify", directory + "/receipt.json", "--keys", directory + "/cluster.toml")
                         .exits(0);
             }
-            if (name.endsWith("killed") && !sample.isFormatOne()) {
-                // Unpacking has made copies, which format 2 detects.
-                for (Path home : sample.homes()) {
-                    RunningNode.acceptMoved(home);
-                }
-            }
+            sample.acceptCopies();
             sample.startCluster();
             assertEveryValue(sample);
         }
@@ -51,19 +45,13 @@ class StoredDataTest {
 
     @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(strings = {"ada2ab9/raft-killed", "ada2ab9/pbft-stopped"})
+    @ValueSource(strings = {"0.1/raft-killed", "0.1/pbft-stopped"})
     void theOtherClustersOfFormatOneContinueToo(String name, @TempDir Path directory) throws Exception {
         aClusterContinuesWithEveryValue(name, directory);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "067ddcb0/alone-stopped",
-                "067ddcb0/alone-killed",
-                "ada2ab9/alone-stopped",
-                "ada2ab9/alone-killed"
-            })
+    @ValueSource(strings = {"0.2/alone-stopped", "0.2/alone-killed", "0.1/alone-stopped", "0.1/alone-killed"})
     void aGroupOfOneContinuesWithEveryValue(String name, @TempDir Path directory) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             sample.startAlone().group("notes").submit(Bytes.utf8("new")).get().orThrow();
@@ -118,7 +106,7 @@ class StoredDataTest {
         assertThat(sample.run("lock acquire freed --wait 0s").exits(0).object()).containsEntry("fence", 4L);
     }
 
-    private static void assertOrders(Node node) throws MalformedException {
+    static void assertOrders(Node node) throws MalformedException {
         Group orders = node.group("orders");
         var replies = IntStream.range(0, Sample.VALUES)
                 .mapToObj(i -> orders.query(Orders.CODEC.requests().encode(new Orders.Find(Integer.toString(i)))))

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random logs of sessions, locks and counters, with the state hash that a release computed after each batch. */
+/** Random logs of sessions and services, with the state hash that a release computed after each batch. */
 class StoredExecutionTest {
     private static final GroupContext CONTEXT = new GroupContext(Bytes.wrap(new byte[16]), 0, 0);
     private static final Limits LIMITS = ConfigKeys.limits(Settings.of(new TreeMap<>(Map.of("limits.sessions", "16"))));
@@ -38,7 +38,7 @@ class StoredExecutionTest {
     private record Step(LogEntry entry, Hash root) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"ada2ab9", "067ddcb0"})
+    @ValueSource(strings = {"0.1", "0.2"})
     void everyBatchGivesTheStateOfTheRelease(String release) throws Exception {
         GroupMachine machine = open(new MerkleState());
         for (Step step : steps(release)) {
@@ -53,8 +53,24 @@ class StoredExecutionTest {
     }
 
     @Test
+    void everyBatchOfAllServicesGivesTheStateOfRevisionThree() throws Exception {
+        Settings rules = Revisions.with(Settings.NONE, 3);
+        List<String> services = List.of("counter", "lock", "limiter", "etcd");
+        GroupMachine machine = open(new MerkleState(), rules, services);
+        for (Step step : steps("0.3")) {
+            machine.apply(step.entry());
+            assertThat(machine.freeze().root())
+                    .as("after %s", step.entry().batch())
+                    .isEqualTo(step.root());
+            if (step.entry().index() % 20 == 0) {
+                machine = open(new MerkleState(machine.keyed()), rules, services);
+            }
+        }
+    }
+
+    @Test
     void theFirstNewSessionEndsRevisionOneWhereverAReplicaWasRestored() throws Exception {
-        List<Step> steps = steps("ada2ab9");
+        List<Step> steps = steps("0.1");
         GroupMachine steady = open(new MerkleState());
         steps.subList(0, 300).forEach(step -> steady.apply(step.entry()));
         GroupMachine restarted = restored(steady);
@@ -77,7 +93,7 @@ class StoredExecutionTest {
 
     @Test
     void theTreeOfAnUpgradeIsEqualWhateverSnapshotAReplicaHadLoaded() throws Exception {
-        List<Step> steps = steps("067ddcb0");
+        List<Step> steps = steps("0.2");
         GroupMachine old = open(new MerkleState());
         steps.subList(0, 300).forEach(step -> old.apply(step.entry()));
         Settings upgraded = Revisions.with(Settings.NONE, 3);
@@ -100,9 +116,13 @@ class StoredExecutionTest {
     }
 
     private static GroupMachine open(MerkleState state, Settings settings) throws MalformedException {
+        return open(state, settings, List.of("counter", "lock"));
+    }
+
+    private static GroupMachine open(MerkleState state, Settings settings, List<String> services)
+            throws MalformedException {
         ServiceCatalog catalog = ServiceCatalog.onClassPath();
-        return new GroupMachine(
-                CONTEXT, LIMITS, settings, () -> catalog.mount(List.of("counter", "lock"), LIMITS), state);
+        return new GroupMachine(CONTEXT, LIMITS, settings, () -> catalog.mount(services, LIMITS), state);
     }
 
     private static GroupMachine restored(GroupMachine machine) throws MalformedException {

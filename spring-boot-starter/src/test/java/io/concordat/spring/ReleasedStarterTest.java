@@ -1,0 +1,63 @@
+package io.concordat.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.StateMachine;
+import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What release 0.3 has offered to applications. If this test fails, add and deprecate instead. */
+class ReleasedStarterTest {
+    private static final Path META_INF = Path.of("src/main/resources/META-INF");
+
+    @Test
+    void hostedMachineKeepsItsComponents() {
+        Supplier<StateMachine> machines = Sum::new;
+
+        assertThat(new HostedMachine("sum", machines).machines()).isSameAs(machines);
+        assertThat(HostedMachine.class.getRecordComponents())
+                .extracting(RecordComponent::getName)
+                .containsExactly("group", "machines");
+        assertThat(HostedMachine.class.getModifiers()).matches(Modifier::isPublic);
+    }
+
+    /** Applications name the class in {@code spring.autoconfigure.exclude}. */
+    @Test
+    void theAutoConfigurationKeepsItsName() throws IOException {
+        Path imports = META_INF.resolve("spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports");
+
+        assertThat(Files.readAllLines(imports)).contains("io.concordat.spring.ConcordatAutoConfiguration");
+        assertThat(ConcordatAutoConfiguration.class.getConstructors()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "concordat.enabled",
+                "concordat.member.directory",
+                "concordat.member.peers",
+                "concordat.member.self",
+                "concordat.member.secret-file",
+                "concordat.member.mode",
+                "concordat.member.settings",
+                "concordat.client.file",
+                "concordat.client.cluster-file",
+                "concordat.client.peers",
+                "concordat.client.secret-file",
+                "concordat.client.timeout",
+                "management.health.concordat.enabled"
+            })
+    void everyReleasedPropertyStillExists(String property) {
+        assertThat(META_INF.resolve("spring-configuration-metadata.json"))
+                .content(UTF_8)
+                .contains("\"name\": \"" + property + "\"");
+    }
+}
