@@ -24,6 +24,8 @@ module io.concordat.core {
             io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
+            io.concordat.pbft,
+            io.concordat.raft,
             io.concordat.remote,
             io.concordat.simulation,
             io.concordat.storage;

@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
@@ -79,7 +80,8 @@ record FirstEpochFile(ClusterFile first, String accepted) {
                     ClusterFile.NAME + " was edited (" + edited + "), but the cluster has changed while it ran and is"
                             + " in epoch " + newest.epoch() + ". The edit would have no effect",
                     "the file as it was, which data/" + NAME + " shows; only addresses may differ. Then use"
-                            + " `concordat config set`, `concordat client` or `concordat member`");
+                            + " `concordat config set`, `concordat client` or `concordat member`. "
+                            + LocalOverrides.WAY_OUT);
         }
         return new FirstEpochFile(first, fingerprint(now));
     }

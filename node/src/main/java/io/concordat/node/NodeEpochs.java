@@ -8,6 +8,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -113,6 +114,12 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
 
     /** Call it before the engine starts, when the directory is locked. */
     final void begin() throws IOException {
+        LocalOverrides.in(parts.own())
+                .forEach((key, value) -> LOG.warn(
+                        "This node runs with {} = {} in place of the agreed value. Correct the agreed value with"
+                                + " `concordat config set`, then remove the override.",
+                        key,
+                        value));
         measureHeap(newest());
         synchronized (writing) {
             storeKnown();
@@ -162,7 +169,7 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
                         watched(group, parts.machines().select(group, configuration.settings())),
                         keepsChanges(group) ? feeds.computeIfAbsent(group.id(), id -> firstFeed.sibling()) : null));
             }
-            Settings settings = Revisions.settings(configuration);
+            Settings settings = LocalOverrides.beside(Revisions.settings(configuration), parts.own());
             Limits limits = ConfigKeys.limits(configuration.settings());
             double share = bufferShare(heapOf(configuration));
             if (share < 1) {

@@ -1,6 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
@@ -38,6 +39,12 @@ record PbftConfig(
     /** Bounds the timeout, so that a healed group does not wait for minutes (Besu's rounds grew to 4,096 s). */
     private static final int MAX_DOUBLINGS = 4;
 
+    /** A timeout that is far too short for the network must grow far enough to agree on a longer one. */
+    private static final long LEAST_BOUND_NANOS = 32_000_000_000L;
+
+    /** Enough to take the shortest timeout to its bound. */
+    private static final int DOUBLINGS_TO_BOUND = 9;
+
     private static final long BEAT_NANOS = 100_000_000;
     /** The window is twice as large and must have room for the open proposals. */
     private static final int MIN_CHECKPOINT_EVERY = 8;
@@ -49,11 +56,11 @@ record PbftConfig(
 
     static PbftConfig of(Settings settings, Limits limits) {
         int every = checkpointEvery(settings);
-        long request = settings.durationNanos("pbft.request-timeout", "2s");
+        long request = LocalOverrides.applied(settings).durationNanos("pbft.request-timeout", "2s");
         return new PbftConfig(
                 ProtocolStart.firstIndex(settings),
                 request,
-                request << MAX_DOUBLINGS,
+                Math.max(LEAST_BOUND_NANOS, request << MAX_DOUBLINGS),
                 Math.min(BEAT_NANOS, request / 4),
                 every,
                 2 * every,
@@ -95,7 +102,7 @@ record PbftConfig(
 
     /** How long a request may wait after {@code failed} views in a row without progress. */
     long requestTimeout(int failed) {
-        return Math.min(longestNanos, requestNanos << Math.min(failed, MAX_DOUBLINGS));
+        return Math.min(longestNanos, requestNanos << Math.min(failed, DOUBLINGS_TO_BOUND));
     }
 
     /** The log is not kept for a replica that has been silent for longer. It gets a snapshot when it returns. */

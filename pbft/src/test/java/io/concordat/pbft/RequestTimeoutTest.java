@@ -3,9 +3,12 @@ package io.concordat.pbft;
 import static io.concordat.pbft.TestSignatures.CONFIG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.protocol.Event;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** How long who waits for whom: 2 s at first, twice as long after each view that fails, 32 s at most. */
@@ -21,6 +24,20 @@ class RequestTimeoutTest {
         assertThat(CONFIG.requestTimeout(4)).isEqualTo(32 * SECOND);
         assertThat(CONFIG.requestTimeout(5)).isEqualTo(32 * SECOND);
         assertThat(CONFIG.requestTimeout(Integer.MAX_VALUE)).isEqualTo(32 * SECOND);
+    }
+
+    @Test
+    void theShortestTimeoutGrowsAsFarAsTheDefault() {
+        PbftConfig config = PbftConfig.of(Settings.of(Map.of("pbft.request-timeout", "100ms")), Limits.DEFAULTS);
+
+        assertThat(config.requestTimeout(Integer.MAX_VALUE)).isEqualTo(32 * SECOND);
+    }
+
+    @Test
+    void aLocalOverrideReplacesTheAgreedTimeout() {
+        Settings settings = Settings.of(Map.of("pbft.request-timeout", "100ms", "override.pbft.request-timeout", "5s"));
+
+        assertThat(PbftConfig.of(settings, Limits.DEFAULTS).requestTimeout(0)).isEqualTo(5 * SECOND);
     }
 
     @Test

@@ -58,6 +58,9 @@ final class Follower implements RoleState {
             }
         }
         reads.tick();
+        if (core.leader() != 0) {
+            core.timeout.observe(core.leaderDelay(), core.now());
+        }
         if ((core.now() < deadline && !core.isOnlyMember()) || core.boundByLease()) {
             return;
         }
@@ -109,6 +112,7 @@ final class Follower implements RoleState {
     @Override
     public void heardFrom(int node, long nanos) {
         if (core.leaderHeard(node, nanos)) {
+            core.timeout.observe(0, core.now()); // a sleeping group gets no ticks
             deadline = nanos + core.electionTimeout();
             excused = false;
         }

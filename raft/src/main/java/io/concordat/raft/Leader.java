@@ -44,6 +44,7 @@ final class Leader implements RoleState {
     private long heartbeatAt;
     private long tickedAt;
     private long committedAt;
+    private long lastCommitNanos;
     private long yieldAt = Long.MIN_VALUE;
     private Effect.Intake announced = Effect.Intake.OPEN;
 
@@ -132,7 +133,7 @@ final class Leader implements RoleState {
             int successor = bestSuccessor();
             FollowerProgress progress = followers.get(successor);
             if (progress != null && !progress.full) {
-                yieldAt = core.now() + 2 * core.config.electionNanos();
+                yieldAt = core.now() + 2 * core.timeout.nanos();
                 core.transfer.request(0, successor, this);
             }
         }
@@ -161,8 +162,7 @@ final class Leader implements RoleState {
     }
 
     private boolean inContact(@Nullable FollowerProgress progress, int electionTimeouts) {
-        return progress != null
-                && core.now() - progress.lastContact() <= electionTimeouts * core.config.electionNanos();
+        return progress != null && core.now() - progress.lastContact() <= electionTimeouts * core.timeout.nanos();
     }
 
     /** The time that a batch proposed at {@code now} would bear. */
@@ -174,9 +174,11 @@ final class Leader implements RoleState {
     @Override
     public void tick() {
         if (core.diskStalls() || !hasQuorum()) {
+            core.timeout.termRanOut(core.term());
             core.stepDown();
             return;
         }
+        core.timeout.observe(delay(), core.now());
         if (commitStalls()) {
             time.skip(core.now() - tickedAt, core.now()); // no client can renew its session either
         }
@@ -186,7 +188,7 @@ final class Leader implements RoleState {
         }
         yieldForSpace();
         followers.forEach((node, progress) -> {
-            if (progress.overdue(core.now(), core.config.electionNanos() / 2)) {
+            if (progress.overdue(core.now(), core.timeout.nanos() / 2)) {
                 replication.askAgain(node, progress);
             }
             replication.replicate(node, progress);
@@ -215,12 +217,12 @@ final class Leader implements RoleState {
 
     /** Whether entries wait and none was committed for an election timeout, as when the followers' disks hang. */
     private boolean commitStalls() {
-        return core.log.commit() < core.log.lastIndex() && core.now() - committedAt > core.config.electionNanos();
+        return core.log.commit() < core.log.lastIndex() && core.now() - committedAt > core.timeout.nanos();
     }
 
     /** False if entries have waited for long although a majority answers heartbeats. */
     boolean commits() {
-        return !commitStalls() || core.now() - committedAt <= CONTACT * core.config.electionNanos();
+        return !commitStalls() || core.now() - committedAt <= CONTACT * core.timeout.nanos();
     }
 
     /** Whether a majority was in contact within the shortest election timeout; if not, there may be another leader. */
@@ -228,6 +230,17 @@ final class Leader implements RoleState {
         return core.isMajority(voters.stream()
                 .filter(node -> node == core.self || inContact(followers.get(node), 1))
                 .toList());
+    }
+
+    /** The last write and the last commit count while the group is idle, because the next ones will take as long. */
+    private long delay() {
+        long[] contacts = new long[voters.size()];
+        for (int i = 0; i < contacts.length; i++) {
+            FollowerProgress progress = followers.get(voters.get(i));
+            contacts[i] = progress == null ? core.now() : progress.lastContact();
+        }
+        long silence = core.now() - CommitRule.majorityReached(contacts) - core.config.heartbeatNanos();
+        return Math.max(silence, Math.max(core.diskDelay(), lastCommitNanos));
     }
 
     private void heartbeat() {
@@ -316,6 +329,7 @@ final class Leader implements RoleState {
         }
         log.commitTo(CommitRule.advance(before, synced, core.term(), log.terms));
         if (log.commit() > before) {
+            lastCommitNanos = core.now() - committedAt;
             committedAt = core.now();
         }
         if (before < firstOwn && log.commit() >= firstOwn) {

@@ -53,7 +53,7 @@ final class LeadershipTransfer {
         } else if (pending != null) {
             refuse(requestId, ErrorCode.BUSY, "a transfer to node " + pending.successor() + " is in progress");
         } else {
-            long until = core.now() + core.config.electionNanos();
+            long until = core.now() + core.timeout.nanos();
             pending = new Pending(requestId, successor, core.term(), false, until);
             sendTimeoutNowIfReady(leader);
         }
@@ -65,7 +65,7 @@ final class LeadershipTransfer {
         if (p != null && leader.hasWholeLog(p.successor())) {
             if (!p.requested()) {
                 // The election takes two round trips, however long it took to send the rest of the log.
-                long until = core.now() + core.config.electionNanos();
+                long until = core.now() + core.timeout.nanos();
                 pending = new Pending(p.requestId(), p.successor(), p.term(), true, until);
             }
             releasedTerm = core.term();
@@ -89,7 +89,7 @@ final class LeadershipTransfer {
         } else if (leads && core.now() >= p.until()) {
             fail("node " + p.successor() + " did not take over within an election timeout; node " + core.self
                     + " continues to lead");
-        } else if (core.now() >= p.until() + core.config.electionNanos()) {
+        } else if (core.now() >= p.until() + core.timeout.nanos()) {
             fail("node " + p.successor() + " was not elected, and there is no other leader yet");
         }
     }

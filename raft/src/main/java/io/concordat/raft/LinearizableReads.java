@@ -60,7 +60,7 @@ final class LinearizableReads {
 
         /** Refuses reads whose leader is silent or no longer leads. */
         void tick() {
-            long timeout = core.config.electionNanos();
+            long timeout = core.timeout.nanos();
             for (Iterator<Pending> all = pending.values().iterator(); all.hasNext(); ) {
                 Pending read = all.next();
                 long waited = core.now() - read.since();

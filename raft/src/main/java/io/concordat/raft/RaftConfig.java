@@ -1,5 +1,6 @@
 package io.concordat.raft;
 
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
@@ -7,7 +8,8 @@ import io.concordat.config.Settings.Units;
 /**
  * Raft's settings. Durations in nanoseconds, sizes in bytes.
  *
- * @param electionNanos lower bound of the random election timeout; the upper bound is twice that
+ * @param electionNanos where the {@link ElectionTimeout} of this replica begins
+ * @param agreedElectionNanos the timeout that all members have agreed on. A lease rests on it, and on no other
  * @param appendBytes entries of one AppendEntries, at least one entry
  * @param windowBytes entries in flight to one follower
  * @param trailingBytes log kept before the newest snapshot for followers in contact
@@ -16,6 +18,7 @@ import io.concordat.config.Settings.Units;
  */
 record RaftConfig(
         long electionNanos,
+        long agreedElectionNanos,
         long heartbeatNanos,
         int appendBytes,
         int windowBytes,
@@ -36,16 +39,20 @@ record RaftConfig(
     private static final long MILLION = 1_000_000;
 
     static RaftConfig of(Settings settings, Limits limits) {
-        long election = settings.durationNanos("raft.election-timeout", "500ms");
-        String interval = settings.text("raft.heartbeat-interval", "");
-        long heartbeat = interval.isEmpty() ? election / 5 : Units.durationNanos(interval);
-        if (heartbeat <= 0 || heartbeat > election / 2) {
+        long agreed = settings.durationNanos("raft.election-timeout", "500ms");
+        long heartbeat = heartbeatNanos(settings, agreed);
+        if (heartbeat <= 0 || heartbeat > agreed / 2) {
             throw new IllegalArgumentException("raft.heartbeat-interval must be positive and at most half of"
                     + " raft.election-timeout, so that one lost heartbeat causes no election");
         }
+        Settings local = LocalOverrides.applied(settings);
+        long election = local.durationNanos("raft.election-timeout", "500ms");
+        // A longer timeout here must not slow the heartbeats on which members without the override depend.
+        long ownHeartbeat = heartbeatNanos(local, Math.min(agreed, election));
         return new RaftConfig(
                 election,
-                heartbeat,
+                agreed,
+                Math.min(ownHeartbeat, election / 2),
                 limits.batchBytes(),
                 limits.peerWindowBytes(),
                 limits.entryCacheBytes() / 2, // the other half is for what a snapshot retains
@@ -53,7 +60,12 @@ record RaftConfig(
                 2 * limits.batchBytes() + (64 << 10),
                 limits.pendingReads(),
                 settings.bytes("snapshot.trailing-log", "256MiB"),
-                leaseNanos(settings, election));
+                leaseNanos(settings, agreed));
+    }
+
+    private static long heartbeatNanos(Settings settings, long election) {
+        String interval = settings.text("raft.heartbeat-interval", "");
+        return interval.isEmpty() ? election / 5 : Units.durationNanos(interval);
     }
 
     /** A little more than a heartbeat interval, so that each tick sends one. Far less than counts as a pause. */

@@ -30,6 +30,7 @@ final class RaftCore {
 
     final GroupContext context;
     final RaftConfig config;
+    final ElectionTimeout timeout;
     final RandomSource random;
     final StepOutput out;
     final Ballot ballot;
@@ -54,6 +55,7 @@ final class RaftCore {
     private long leaseBoundUntil;
     private boolean full;
     private long storedWhileFull;
+    private long lastWriteNanos;
     private long tokens;
     private long rounds;
     private long nonce;
@@ -63,6 +65,7 @@ final class RaftCore {
         this.firstLeader = start.firstLeader();
         this.context = start.context();
         this.config = RaftConfig.of(start.settings(), start.limits());
+        this.timeout = new ElectionTimeout(config.electionNanos());
         this.random = start.random();
         this.out = out;
         this.ballot = new Ballot(start.hardState(), out);
@@ -107,7 +110,7 @@ final class RaftCore {
     /** With leases, only a successor chosen by the leader gets a vote during the next election timeout. */
     private void bindToLease(long from) {
         if (config.leaseNanos() > 0) {
-            leaseBoundUntil = from + config.electionNanos();
+            leaseBoundUntil = from + config.agreedElectionNanos();
         }
     }
 
@@ -150,7 +153,7 @@ final class RaftCore {
 
     /** Random in [timeout, 2 timeout), drawn anew each time, so that two candidates do not collide for ever. */
     long electionTimeout() {
-        return config.electionNanos() + random.nextLong(config.electionNanos());
+        return timeout.nanos() + random.nextLong(timeout.nanos());
     }
 
     boolean isMajority(Collection<Integer> granted) {
@@ -168,7 +171,17 @@ final class RaftCore {
     }
 
     boolean diskStalls() {
-        return log.writes.stallNanos(now) >= config.electionNanos();
+        return log.writes.stallNanos(now) >= timeout.nanos();
+    }
+
+    /** How long the disk has taken for its last write, or is taking for the present one. */
+    long diskDelay() {
+        return Math.max(lastWriteNanos, log.writes.stallNanos(now));
+    }
+
+    /** By how much the leader's next heartbeat is late. */
+    long leaderDelay() {
+        return now - leaderContact - config.heartbeatNanos();
     }
 
     /** Whether the leader sent something within the shortest election timeout: then no candidate is supported. */
@@ -212,7 +225,7 @@ final class RaftCore {
 
     /** Whether a leader has reported its commit index, and was in contact within the longest election timeout. */
     boolean followsLeader() {
-        return reportedCommit >= 0 && !leaderGone && now - leaderContact < 2 * config.electionNanos();
+        return reportedCommit >= 0 && !leaderGone && now - leaderContact < 2 * timeout.nanos();
     }
 
     /** Entries of earlier terms count: a new leader commits them with its first own entry (paper section 5.4.2). */
@@ -280,6 +293,7 @@ final class RaftCore {
     }
 
     void received(int sender, RaftMessage message) {
+        timeout.received(message);
         message.accept(sender, fromPeers);
     }
 
@@ -311,6 +325,8 @@ final class RaftCore {
     }
 
     void writeDone(long seq) {
+        lastWriteNanos = log.writes.stallNanos(now);
+        timeout.written(lastWriteNanos);
         log.writes.done(seq);
         log.cache.evict(log.durable());
         role.synced();

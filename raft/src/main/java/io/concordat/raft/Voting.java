@@ -104,6 +104,9 @@ final class Voting {
         /** What follows when a majority has agreed. */
         abstract RoleState won();
 
+        /** No majority has agreed in time. */
+        abstract void ranOut();
+
         @Override
         public Role role() {
             return Role.CANDIDATE;
@@ -133,6 +136,7 @@ final class Voting {
         @Override
         public void tick() {
             if (core.now() >= deadline) {
+                ranOut();
                 core.become(core.mayCampaign() ? new PreCandidate(core) : new Follower(core));
             } else if (core.now() >= askAgainAt && ownVoteSynced()) {
                 askAll();
@@ -192,6 +196,11 @@ final class Voting {
         }
 
         @Override
+        void ranOut() {
+            core.timeout.preVoteRanOut(round);
+        }
+
+        @Override
         public void tick() {
             if (core.mayCampaign()) {
                 super.tick();
@@ -239,6 +248,11 @@ final class Voting {
         @Override
         RoleState won() {
             return new Leader(core);
+        }
+
+        @Override
+        void ranOut() {
+            core.timeout.termRanOut(core.term());
         }
 
         @Override

@@ -31,7 +31,7 @@ final class SlowLinks {
             accept();
             List<UnderWay> due =
                     underWay.stream().filter(u -> u.arrival() <= cluster.now).toList();
-            underWay.removeAll(due);
+            underWay.removeIf(u -> u.arrival() <= cluster.now);
             due.forEach(u -> cluster.deliver(u.flying()));
             accept();
         }

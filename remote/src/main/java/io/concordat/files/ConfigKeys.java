@@ -9,6 +9,7 @@ import static io.concordat.files.ConfigKey.Scope.CLUSTER;
 import static io.concordat.files.ConfigKey.Scope.NODE;
 
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
@@ -71,7 +72,7 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, FLAG, "signatures", "true").means("Whether promises and bundles are signed."),
             ConfigKey.of(CLUSTER, DURATION, "raft.election-timeout", "500ms", "50ms to 60s")
                     .means("Minimum leaderless time before an election; each follower waits between one and two of"
-                            + " these."),
+                            + " these. It grows while it is too short for the network or the disks."),
             ConfigKey.of(CLUSTER, DURATION, "raft.heartbeat-interval", "", "1ms to 60s")
                     .means("Pause between heartbeats; by default a fraction of the election timeout."),
             ConfigKey.of(CLUSTER, FLAG, "raft.lease", "false")
@@ -189,9 +190,22 @@ public final class ConfigKeys {
         Stream.of(OF_A_NODE, OF_THE_CLUSTER, OF_FORMING, OF_ETCD, BOUNDS)
                 .flatMap(List::stream)
                 .forEach(key -> ALL.put(key.name(), key));
+        LocalOverrides.KEYS.stream().map(ConfigKeys::override).forEach(key -> ALL.put(key.name(), key));
     }
 
     private ConfigKeys() {}
+
+    private static ConfigKey override(String name) {
+        ConfigKey agreed = named(name);
+        return new ConfigKey(
+                LocalOverrides.PREFIX + name,
+                NODE,
+                agreed.kind(),
+                "",
+                agreed.least(),
+                agreed.most(),
+                "Used by this node in place of the agreed " + name + ", until that is corrected.");
+    }
 
     private static ConfigKey limit(String name, int otherwise, String doc) {
         ConfigKey.Kind kind = name.endsWith("-bytes") ? BYTES : NUMBER;

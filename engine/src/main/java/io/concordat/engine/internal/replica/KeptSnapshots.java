@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotServer;
@@ -35,7 +36,7 @@ final class KeptSnapshots {
 
     /** Bytes per second of one transfer. */
     static long rate(Settings settings) {
-        return Math.max(1, settings.bytes("snapshot.transfer-rate", "64MiB"));
+        return Math.max(1, LocalOverrides.applied(settings).bytes("snapshot.transfer-rate", "64MiB"));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -62,7 +63,7 @@ public final class SnapshotWriter {
         this.timers = timers;
         this.clock = clock;
         this.events = events;
-        this.bytesPerSecond = Math.max(1, settings.bytes("snapshot.write-rate", "128MiB"));
+        this.bytesPerSecond = Math.max(1, LocalOverrides.applied(settings).bytes("snapshot.write-rate", "128MiB"));
         this.restUntil = clock.monotonicNanos();
     }
 
