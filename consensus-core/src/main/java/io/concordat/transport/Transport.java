@@ -31,6 +31,14 @@ public interface Transport extends AutoCloseable {
         pool.execute(task);
     }
 
+    /**
+     * Whether the handshake of the present connection has found that {@code node} has the settings and state machines
+     * of this node. A transport that follows epochs compares them only while both nodes are in epoch 0.
+     */
+    default boolean comparedSettings(int node) {
+        return true;
+    }
+
     /** Closes every connection and stops listening. Idempotent. */
     @Override
     void close();

@@ -61,16 +61,20 @@ record Endpoint(
     /** Why the other side cannot work with this one, whatever its key; null if it can. */
     @Nullable
     RejectReason mismatch(Hello theirs) {
-        Enrolment enrolment = enrolment();
-        EpochHistory history = enrolment.history();
-        if (history == null || (history.epoch() == 0 && theirs.epoch() == 0)) {
+        if (comparesSettings(theirs)) {
             // A client without a configuration accepts that of the node.
             boolean unknown = self == 0 && configuration.isEmpty();
             return theirs.mismatch(
                     cluster, unknown ? theirs.configuration() : configurationLike(theirs.configuration()));
         }
         RejectReason foreign = theirs.foreign(cluster);
-        return foreign == null ? tooOld(theirs, enrolment) : foreign;
+        return foreign == null ? tooOld(theirs, enrolment()) : foreign;
+    }
+
+    /** After the first change the files decide nothing, and a node may no longer have the machines of epoch 0. */
+    boolean comparesSettings(Hello theirs) {
+        EpochHistory history = enrolment().history();
+        return history == null || (history.epoch() == 0 && theirs.epoch() == 0);
     }
 
     /** Why the other side's release cannot take part in the newest epoch; null if it can. */

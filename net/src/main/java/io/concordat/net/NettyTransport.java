@@ -290,6 +290,12 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public boolean comparedSettings(int node) {
+        PeerLink link = link(node);
+        return link != null && link.comparedSettings();
+    }
+
+    @Override
     public void prepare(int node, Lane lane, Executor pool, Runnable task) {
         PeerLink link = link(node);
         try {

@@ -45,6 +45,7 @@ final class PeerLink {
     private final @Nullable LaneChannel[] lanes = new LaneChannel[LANES.length];
     private final @Nullable PeerDialler dialler;
     private volatile LaneChannel @Nullable [] connected;
+    private volatile boolean comparedSettings;
     private volatile @Nullable RejectReason refusal;
     /** What the log says since the last connection: a peer that is down is dialled every second. */
     private final Set<String> logged = new HashSet<>();
@@ -133,6 +134,10 @@ final class PeerLink {
         receiver.received(node, lane, frame, flow);
     }
 
+    boolean comparedSettings() {
+        return comparedSettings;
+    }
+
     PeerHello hello() {
         return receiver.hello(node);
     }
@@ -215,6 +220,7 @@ final class PeerLink {
             LOG.info("node {}: connected to node {}", endpoint.self(), node);
             refusal = null;
             logged.clear();
+            comparedSettings = endpoint.comparesSettings(channel.hello);
             connected = all;
             if (dialler != null) {
                 dialler.succeeded();

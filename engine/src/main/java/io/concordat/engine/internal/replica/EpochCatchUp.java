@@ -65,8 +65,10 @@ final class EpochCatchUp {
             entry.enter(known, List.of());
             return;
         }
-        // A wiped node cannot tell whether its files and code are those of epoch 0.
-        if (next && replica != null && tail == null && (known.epoch() > 1 || !entry.stateLost())) {
+        if (next
+                && replica != null
+                && tail == null
+                && (known.epoch() > 1 || parts.firstPeers.endedUnderOwnRules(known))) {
             List<Integer> sources = links.connected().stream()
                     .sorted(Comparator.comparing(node -> node != informant))
                     .toList();

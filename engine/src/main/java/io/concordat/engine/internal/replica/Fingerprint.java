@@ -7,7 +7,7 @@ import io.concordat.engine.internal.snapshot.SnapshotMessage.Absent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checksum of one part of a replica's state after the batch {@code index}.
+ * A checksum of one part of a replica's state after the batch {@code index}, or of its rules.
  *
  * <p>It travels as {@link Absent}, with a tag and the value in place of the manifest's hash. Earlier releases ignore
  * that message, because they have asked for no such snapshot. They would report a new kind as malformed.
@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 record Fingerprint(int part, long index, long value) {
     static final int KEYED_STATE = 0;
     static final int OWN_STRUCTURE = 1;
+
+    /** Of the rules under which the replica executes epoch 0. They are equal at all indexes. */
+    static final int FIRST_RULES = 2;
 
     private static final Bytes TAG = Bytes.utf8("concordat/fingerprint/1\n");
 
@@ -27,7 +30,7 @@ record Fingerprint(int part, long index, long value) {
     static @Nullable Fingerprint in(Absent message) {
         Bytes content = message.manifest().bytes();
         int part = message.number();
-        return content.slice(0, TAG.length()).equals(TAG) && (part == KEYED_STATE || part == OWN_STRUCTURE)
+        return content.slice(0, TAG.length()).equals(TAG) && part >= KEYED_STATE && part <= FIRST_RULES
                 ? new Fingerprint(part, message.index(), content.u64(TAG.length()))
                 : null;
     }

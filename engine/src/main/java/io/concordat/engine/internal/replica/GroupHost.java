@@ -150,6 +150,9 @@ public final class GroupHost {
                 || replica.context.history().epoch() < exchange.known().epoch()) {
             exchange.announce(parts.node.now());
         }
+        if (replica != null && replica.context.history().epoch() == 0) {
+            parts.firstPeers.announce(links);
+        }
         if (ends && ending != null) {
             ending.repeat(decided);
         }
@@ -197,6 +200,7 @@ public final class GroupHost {
     /** {@code epoch} is that of the envelope. */
     private void received(int from, long epoch, Message message) {
         Replica replica = current.get();
+        Fingerprint fingerprint = message instanceof SnapshotMessage.Absent absent ? Fingerprint.in(absent) : null;
         if (message instanceof EpochMessage.Known theirs) {
             exchange.received(from, theirs, parts.node.now());
         } else if (message instanceof EpochMessage.Epochs theirs) {
@@ -207,6 +211,8 @@ public final class GroupHost {
             }
         } else if (message instanceof SnapshotMessage.Ask ask) {
             parts.snapshots.server.asked(from, ask);
+        } else if (fingerprint != null && fingerprint.part() == Fingerprint.FIRST_RULES) {
+            parts.firstPeers.received(from, fingerprint);
         } else if (message instanceof EpochMessage.FetchEntries fetch) {
             current.ifPresent(now -> server.fetch(from, fetch.index(), now.served()));
         } else if (message instanceof EpochMessage.AskOffers) {
@@ -268,6 +274,7 @@ public final class GroupHost {
      */
     public void connected(
             int node, Transport.PeerHello theirs, Watermark.@Nullable PeerIncarnation met, @Nullable String rollback) {
+        parts.firstPeers.connected(node, theirs.incarnation());
         if (met != null) {
             parts.node.writer().peerStarted(parts.log, met);
         }

@@ -10,6 +10,7 @@ import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.epoch.FixedEpoch;
+import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -93,7 +94,7 @@ final class GroupOpener {
     OpenedGroup unbegun(GroupDefinition group, EpochHistory first, Watermark.OwnIncarnations starts, boolean fresh)
             throws IOException {
         OpenedLog log = RecordLog.unbegun(logSetup(first), starts, fresh);
-        return new OpenedGroup(group, first, false, log, snapshots(group), null);
+        return new OpenedGroup(group, first, false, log, snapshots(group), null, null);
     }
 
     private SnapshotStore snapshots(GroupDefinition group) throws IOException {
@@ -128,14 +129,19 @@ final class GroupOpener {
         OpenedLog log = RecordLog.open(logSetup);
         SnapshotStore store = snapshots(group);
         if (!runs(entered, log, newest)) {
-            return new OpenedGroup(group, entered, true, log, store, null);
+            return new OpenedGroup(group, entered, true, log, store, null, null);
         }
         HostSetup setup = epochs.setup(configuration(entered));
+        ExecutionRules rules =
+                entered.epoch() == 0 ? RulesCheck.rules(setup, ReplicaStart.group(setup, group.id())) : null;
+        if (rules != null && newest > 0 && RulesCheck.cameTooLate(rules, log, group.name())) {
+            return new OpenedGroup(group, entered, true, log, store, null, null);
+        }
         store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
         log = new EarlierEpochs(epochs, host, entered, store).cut(log);
         LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
-        if (entered.epoch() == 0) {
-            if (adoptsRules(setup, ReplicaStart.group(setup, group.id()), log, restored, store)) {
+        if (rules != null) {
+            if (adoptsRules(setup, ReplicaStart.group(setup, group.id()), rules, log, restored, store)) {
                 restored = null; // the heap may not hold it twice
                 log = RecordLog.open(logSetup);
                 restored = LoadedSnapshot.SnapshotStart.load(store, log);
@@ -154,7 +160,8 @@ final class GroupOpener {
                 true,
                 log,
                 store,
-                new ReplicaStart(setup, entered, log, restored, null, ownMessages, 0));
+                new ReplicaStart(setup, entered, log, restored, null, ownMessages, 0),
+                rules);
     }
 
     /**
@@ -171,7 +178,12 @@ final class GroupOpener {
     }
 
     private static boolean adoptsRules(
-            HostSetup setup, HostedGroup group, OpenedLog log, @Nullable LoadedSnapshot restored, SnapshotStore store)
+            HostSetup setup,
+            HostedGroup group,
+            ExecutionRules rules,
+            OpenedLog log,
+            @Nullable LoadedSnapshot restored,
+            SnapshotStore store)
             throws StorageException {
         Limits limits = setup.limits();
         GroupContext context = ReplicaStart.context(setup, group.id());
@@ -180,6 +192,6 @@ final class GroupOpener {
         Supplier<GroupMachine> state = () -> restored == null
                 ? GroupMachine.empty(context, limits, setup.settings(), machines)
                 : restored.restore(context, limits, setup.settings(), machines);
-        return new RulesCheck(log, restored).adopt(RulesCheck.rules(setup, group), context.epoch(), state);
+        return new RulesCheck(log, restored).adopt(rules, context.epoch(), state);
     }
 }

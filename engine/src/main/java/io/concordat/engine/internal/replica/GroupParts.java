@@ -18,6 +18,7 @@ final class GroupParts {
     final GroupCounters counters = new GroupCounters();
     final PeerTraffic peers;
     final KeptSnapshots snapshots;
+    final FirstEpochPeers firstPeers;
 
     /** Called after each change of role, term, leader or readiness. They must not block. */
     final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();
@@ -31,6 +32,7 @@ final class GroupParts {
         this.log = opened.log().log();
         this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = new PeerTraffic(node, opened.known());
+        this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
         this.snapshots = new KeptSnapshots(node, opened, (to, message) -> loop.execute(() -> peers.send(to, message)));
         snapshots.store.importOn(task -> loop("store").execute(task));
         snapshots.store.fetchWithin(node.shared().pieces);

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param known the history of the group, as far as this disk shows it
  * @param begun whether the log is in the newest epoch of {@code known}; false before a later group has entered any
  * @param start null if the group runs only after it has entered a later epoch
+ * @param firstRules under which the replica of {@code start} executes epoch 0; null in later epochs
  */
 record OpenedGroup(
         GroupDefinition definition,
@@ -19,4 +21,5 @@ record OpenedGroup(
         boolean begun,
         OpenedLog log,
         SnapshotStore store,
-        @Nullable ReplicaStart start) {}
+        @Nullable ReplicaStart start,
+        @Nullable ExecutionRules firstRules) {}

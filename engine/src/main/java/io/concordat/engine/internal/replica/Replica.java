@@ -210,8 +210,10 @@ final class Replica extends ReplicaLoop {
                 (from, message, taken) -> postHere(
                         () -> {
                             taken.run();
-                            step(new Event.Received(from, message));
-                            ticker.heard(now);
+                            if (context.sharesRules(from)) {
+                                step(new Event.Received(from, message));
+                                ticker.heard(now);
+                            }
                         },
                         taken));
     }
@@ -335,6 +337,9 @@ final class Replica extends ReplicaLoop {
     void fromEngine(int sender, long epoch, Message message) {
         boolean ours =
                 epoch == context.groupContext().epoch() || !context.parts().node.changes();
+        if (!context.sharesRules(sender)) {
+            return;
+        }
         if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
             post(() -> piece.accept(sender, snapshots));
         } else if (message instanceof EpochMessage && ours && !context.votes()) {

@@ -50,6 +50,11 @@ record ReplicaContext(
         return setup.genesis().contains(self());
     }
 
+    /** Whether {@code peer} executes this epoch under the same rules. Those of later epochs are agreed. */
+    boolean sharesRules(int peer) {
+        return history.epoch() > 0 || parts.firstPeers.sharesRules(peer);
+    }
+
     /** Whether the entry at {@code index} shows that a quorum of this epoch works. The first one needs no quorum. */
     boolean settles(long index) {
         return history.epoch() == 0 || index > boundary().index() + 1;

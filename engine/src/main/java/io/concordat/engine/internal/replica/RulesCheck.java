@@ -109,16 +109,38 @@ final class RulesCheck {
 
     /** For an epoch 0 that has ended, and whose last entries must be executed again. */
     void require(ExecutionRules rules) throws StorageException {
-        for (RecordOp.Put found : log.log().records(RecordKind.EXECUTION_RULES, 0, 0, READ_BYTES)) {
-            ExecutionRules before = ExecutionRules.decode(
-                    found.payload().slice(Long.BYTES, found.payload().length() - Long.BYTES));
-            if (!before.equals(rules)) {
-                throw refused("this node stopped before it had saved the state of its first change, and must"
-                        + " execute epoch 0 again ("
-                        + before.changeTo(rules)
-                        + "). Start it once with the old values, or empty its data directory");
-            }
+        ExecutionRules before = recorded(log, rules);
+        if (!before.equals(rules)) {
+            throw refused("this node stopped before it had saved the state of its first change, and must"
+                    + " execute epoch 0 again ("
+                    + before.changeTo(rules)
+                    + "). Start it once with the old values, or empty its data directory");
         }
+    }
+
+    /**
+     * For a log in epoch 0 after the first change was decided: whether {@code rules} are not those of the log. They
+     * cannot be adopted any more, because other members have executed the rest of the epoch already.
+     */
+    static boolean cameTooLate(ExecutionRules rules, OpenedLog log, String group) throws StorageException {
+        ExecutionRules before = recorded(log, rules);
+        if (!before.equals(rules)) {
+            LOG.warn(
+                    "group {}: the rules of epoch 0 were edited after its end ({}), so this node executes no more of it"
+                            + " and waits for the state of epoch 1. If no other member has that state, start this"
+                            + " node once with the old values",
+                    group,
+                    before.changeTo(rules));
+        }
+        return !before.equals(rules);
+    }
+
+    private static ExecutionRules recorded(OpenedLog log, ExecutionRules otherwise) throws StorageException {
+        return log.log().records(RecordKind.EXECUTION_RULES, 0, 0, READ_BYTES).stream()
+                .map(RecordOp.Put::payload)
+                .map(found -> ExecutionRules.decode(found.slice(Long.BYTES, found.length() - Long.BYTES)))
+                .findFirst()
+                .orElse(otherwise);
     }
 
     /** Whether the present rules were adopted at the state from which execution continues. */

@@ -52,6 +52,11 @@ final class TamperingTransport implements Transport {
     }
 
     @Override
+    public boolean comparedSettings(int node) {
+        return correct.comparedSettings(node);
+    }
+
+    @Override
     public void close() {
         correct.close();
     }
