@@ -27,11 +27,14 @@ import io.concordat.cli.command.StatusCommand;
 import io.concordat.cli.command.StatusCommand.HealthCommand;
 import io.concordat.cli.command.TwinsCommand;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.StandardOutput;
 import io.concordat.cli.lock.LockCommands;
 import io.concordat.cli.proof.EvidenceCommand;
 import io.concordat.cli.proof.VerifyCommand;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.EditDistance;
+import io.concordat.files.Unfinished;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +46,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -126,12 +130,19 @@ public final class Main implements Runnable {
             boolean simulated = args.length > 0 && args[0].equals("sim");
             System.setProperty(QuietLogging.LEVEL, simulated ? "OFF" : "ERROR");
         }
-        Output.useUtf8();
+        StandardOutput stdout = new StandardOutput();
+        Output.useUtf8(stdout);
+        Runtime.getRuntime().addShutdownHook(new Thread(Unfinished::removeAll, "remove-unfinished"));
         int status;
         try {
             status = run(Arguments.ofThisProcess(args));
         } catch (RuntimeException | Error e) {
             status = failed(CommandFailed.of(e), args);
+        }
+        Optional<String> lost = stdout.lost();
+        if (status == 0 && !node && lost.isPresent()) {
+            String why = "the command is done, but its output is lost: cannot write stdout: " + lost.get();
+            status = failed(new CommandFailed(ErrorCode.STORAGE_FAILED, why, ""), args);
         }
         // A thread that is still running must not keep a finished command alive.
         System.exit(status);
@@ -170,7 +181,7 @@ public final class Main implements Runnable {
         names.forEach(name -> line.addSubcommand(name, COMMANDS.get(name)));
         // A name or an argument of a locked command may begin with @.
         line.setExpandAtFiles(false);
-        line.registerConverter(Path.class, Arguments::path);
+        line.registerConverter(Path.class, PathArguments::place);
         line.registerConverter(String.class, Main::text);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpWidth(110).setUsageHelpLongOptionsMaxWidth(32);
@@ -291,7 +302,9 @@ public final class Main implements Runnable {
     }
 
     private static int failed(CommandFailed failure, String[] args) {
-        System.err.println(failure.line(json(Arrays.asList(args))));
+        if (!Unfinished.ending()) {
+            System.err.println(failure.line(json(Arrays.asList(args))));
+        }
         return failure.exit();
     }
 

@@ -1,11 +1,13 @@
 package io.concordat.cli;
 
 import io.concordat.cli.internal.PlainText;
+import io.concordat.files.OutputFile;
 import io.concordat.node.Json;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,14 +40,34 @@ public final class Output {
             description = "How results are written: ${COMPLETION-CANDIDATES} (default text).")
     private Form form = Form.text;
 
+    private boolean besideData;
+
+    /** Results go to stderr from now on, because stdout carries the content of a file. */
+    public void leaveStdout() {
+        besideData = true;
+    }
+
+    /** Opens a file for the command's product, which may be stdout. */
+    public OutputFile open(Path file) throws IOException {
+        OutputFile opened = OutputFile.open(file, OutputFile.Content.TEXT);
+        besideData |= opened.isStandardOutput();
+        return opened;
+    }
+
+    /** Whether stdout takes nothing any more. Then a command that would print for ever ends. */
+    public static boolean closed() {
+        return out().checkError();
+    }
+
     public boolean json() {
         return form == Form.json;
     }
 
     /** One result: {@code object} as JSON, or {@code text}. */
     public void result(Map<String, ?> object, String text) {
-        out().println(json() ? PlainText.line(Json.of(object)) : PlainText.block(text));
-        out().flush();
+        PrintStream to = besideData ? System.err : out();
+        to.println(json() ? PlainText.line(Json.of(object)) : PlainText.block(text));
+        to.flush();
     }
 
     /** As {@link #result}, for a text that holds a name: it stays one line. */
@@ -128,8 +150,8 @@ public final class Output {
     }
 
     /** Writes UTF-8 whatever the locale is: what one command prints, another one must be able to read. */
-    static void useUtf8() {
-        System.setOut(new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8));
+    static void useUtf8(OutputStream stdout) {
+        System.setOut(new PrintStream(stdout, false, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
     }
 

@@ -15,6 +15,7 @@ import io.concordat.files.EpochsFile;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
+import io.concordat.files.OutputDirectory;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
 import io.concordat.remote.Protocols;
@@ -95,8 +96,10 @@ public record ClusterInit(
         ConfigKeys.limits(cluster.settings());
         ConfigurationChecks.ofGroupLimits(
                 cluster.settings(), groups.stream().map(GroupEntry::name).toList());
-        writeAll(cluster, keys, programs, client, admin);
-        return cluster;
+        return OutputDirectory.fill(directory, () -> {
+            writeAll(cluster, keys, programs, client, admin);
+            return cluster;
+        });
     }
 
     List<HostAddress> addresses() {
@@ -140,9 +143,8 @@ public record ClusterInit(
     private void writeAll(
             ClusterFile cluster, List<Ed25519Key> keys, List<ClientFile> programs, ClientFile client, ClientFile admin)
             throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-        }
+        // Another command may have filled it since the check.
+        requireNew(directory);
         String facts = cluster.write();
         for (int node = 1; node <= nodes; node++) {
             Path home = directory.resolve("node-" + node);

@@ -1,16 +1,12 @@
 package io.concordat.node;
 
-import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.config.Settings;
-import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
-import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.files.BackupFile;
 import io.concordat.files.BackupHead;
 import io.concordat.files.ClientFile;
@@ -22,12 +18,13 @@ import io.concordat.files.EpochsFile;
 import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
+import io.concordat.files.OutputDirectory;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
+import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.remote.Backup;
 import io.concordat.storage.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -117,7 +114,7 @@ public final class ClusterRestore {
      */
     public Backup verify() throws IOException {
         try (BackupFile backup = BackupFile.open(file)) {
-            return new Backup(file, Files.size(file), backup.head().history().epoch(), verify(backup));
+            return new BackupSnapshots(backup).verify();
         }
     }
 
@@ -129,7 +126,8 @@ public final class ClusterRestore {
     public RestoredCluster into(Path directory) throws IOException {
         ClusterInit.requireNew(directory);
         try (BackupFile backup = BackupFile.open(file)) {
-            SortedMap<String, Long> indexes = verify(backup);
+            BackupSnapshots snapshots = new BackupSnapshots(backup);
+            SortedMap<String, Long> indexes = snapshots.verify().indexes();
             Configuration saved = backup.head().configuration();
             ClusterInit layout = layout(directory, saved);
             Settings own = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
@@ -143,15 +141,18 @@ public final class ClusterRestore {
                             enrolled.add(new EnrolledClient("", each.key().publicKey(), each.admin())));
             SuccessorCluster cluster = new SuccessorCluster(wanted.withClients(enrolled), now(backup.head()), secret);
 
-            Files.createDirectories(Files.exists(directory) ? directory.toRealPath() : directory);
-            EpochHistory history = cluster.write(node -> home(directory, node), group -> snapshot(backup, group)
-                    .load());
-            for (Map.Entry<Path, ClientFile> client : clients.entrySet()) {
-                SecretFile.create(client.getKey(), client.getValue().write());
-            }
-            EpochsFile.write(directory, history);
-            publish(directory, cluster.first(), own);
-            return cluster.result(indexes);
+            return OutputDirectory.fill(directory, () -> {
+                ClusterInit.requireNew(directory);
+                EpochHistory history = cluster.write(
+                        node -> home(directory, node),
+                        group -> snapshots.of(group).load());
+                for (Map.Entry<Path, ClientFile> client : clients.entrySet()) {
+                    SecretFile.create(client.getKey(), client.getValue().write());
+                }
+                EpochsFile.write(directory, history);
+                publish(directory, cluster.first(), own);
+                return cluster.result(indexes);
+            });
         }
     }
 
@@ -163,28 +164,6 @@ public final class ClusterRestore {
                     home(directory, entry.node()).resolve(NodeFile.NAME), new NodeFile(entry.node(), own).write());
         }
         DurableFiles.replace(directory.resolve(ClusterFile.NAME), cluster.write());
-    }
-
-    private SortedMap<String, Long> verify(BackupFile backup) throws IOException {
-        SortedMap<String, Long> indexes = new TreeMap<>();
-        for (GroupDefinition group : backup.head().configuration().groups()) {
-            try {
-                snapshot(backup, group).verify();
-            } catch (DamagedSnapshotException e) {
-                throw BackupFile.damaged(file, "group " + group.name() + ": " + e.getMessage());
-            }
-            indexes.put(group.name(), backup.snapshot(group.id()).index());
-        }
-        return indexes;
-    }
-
-    private ForeignSnapshot snapshot(BackupFile backup, GroupDefinition group) throws IOException {
-        int id = group.id();
-        try {
-            return new ForeignSnapshot(backup.snapshot(id), backup.manifest(id), number -> backup.chunk(id, number));
-        } catch (MalformedException e) {
-            throw BackupFile.damaged(file, "group " + group.name() + ": " + e.getMessage());
-        }
     }
 
     /** What {@code init} would make of the options, which it checks. */

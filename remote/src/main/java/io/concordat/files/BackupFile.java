@@ -9,10 +9,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -33,6 +31,7 @@ public final class BackupFile implements Closeable {
     private static final int BLOCK = 1 << 20;
     private static final int MAX_MANIFEST = 4 << 20;
 
+    private final InputFile input;
     private final Path file;
     private final FileChannel channel;
     private final BackupHead head;
@@ -44,11 +43,16 @@ public final class BackupFile implements Closeable {
 
     private record Parts(SnapshotId id, Part manifest, List<Part> chunks) {}
 
-    private BackupFile(Path file, FileChannel channel) throws IOException, MalformedException {
-        this.file = file;
-        this.channel = channel;
+    private BackupFile(InputFile input) throws IOException, MalformedException {
+        this.input = input;
+        this.file = input.name();
+        // Before an endless stream is copied.
+        checkTitle(input);
+        this.channel = input.whole();
         this.end = channel.size() - Hash.LENGTH;
-        checkTitle();
+        if (end < TITLE.length()) {
+            throw new MalformedException("it has only " + channel.size() + " bytes");
+        }
         checkSum();
         this.head = ByteReader.all(read(next(BackupHead.MAX_BYTES)), BackupHead::decode);
         for (GroupDefinition group : head.configuration().groups()) {
@@ -75,29 +79,26 @@ public final class BackupFile implements Closeable {
 
     /** Reads the whole file once. Throws {@link ConfigRefused} unless it is a whole backup. */
     public static BackupFile open(Path file) throws IOException {
-        if (Files.isDirectory(file)) {
-            throw ConfigRefused.usage(file + " is a directory", "a file that `concordat backup` has written");
-        }
-        FileChannel channel = FileChannel.open(file);
+        return open(InputFile.open(file));
+    }
+
+    /** As above. {@code input} is closed with the result, or at once. */
+    public static BackupFile open(InputFile input) throws IOException {
         try {
-            return new BackupFile(file, channel);
+            input.refuseTerminal();
+            return new BackupFile(input);
         } catch (MalformedException e) {
-            channel.close();
-            throw damaged(file, String.valueOf(e.getMessage()));
+            input.close();
+            throw damaged(input.name(), String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
-            channel.close();
+            input.close();
             throw e;
         }
     }
 
     /** Whether the file begins like a backup, of any version. */
-    public static boolean isBackup(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            return false;
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            return Bytes.wrap(in.readNBytes(NAME.length())).equals(Bytes.utf8(NAME));
-        }
+    public static boolean isBackup(InputFile input) throws IOException {
+        return input.first(NAME.length()).equals(Bytes.utf8(NAME));
     }
 
     public static ConfigRefused damaged(Path file, String why) {
@@ -107,11 +108,12 @@ public final class BackupFile implements Closeable {
                 "a whole file that `concordat backup` has written");
     }
 
-    private void checkTitle() throws IOException, MalformedException {
-        if (end < TITLE.length()) {
-            throw new MalformedException("it has only " + channel.size() + " bytes");
+    private static void checkTitle(InputFile input) throws IOException, MalformedException {
+        int length = input.first(NAME.length()).length();
+        if (length < NAME.length()) {
+            throw new MalformedException("it has only " + length + " bytes");
         }
-        if (!read(new Part(0, NAME.length())).equals(Bytes.utf8(NAME))) {
+        if (!isBackup(input)) {
             throw new MalformedException("it does not begin with '" + NAME.strip() + "'");
         }
     }
@@ -155,6 +157,14 @@ public final class BackupFile implements Closeable {
         return Bytes.wrap(content.array());
     }
 
+    public Path name() {
+        return file;
+    }
+
+    public long bytes() {
+        return end + Hash.LENGTH;
+    }
+
     public BackupHead head() {
         return head;
     }
@@ -178,6 +188,6 @@ public final class BackupFile implements Closeable {
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        input.close();
     }
 }

@@ -1,11 +1,15 @@
 package io.concordat.files;
 
+import io.concordat.error.internal.Causes;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
-import java.util.Objects;
+import java.nio.file.Path;
 
 /** Describes failed file operations. The message of the JDK is often the path alone. */
 public final class FileErrors {
@@ -14,16 +18,38 @@ public final class FileErrors {
     /** The file, if it is known, and the cause. */
     public static String describe(Throwable thrown) {
         Throwable e = thrown instanceof UncheckedIOException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        String message = Objects.requireNonNullElse(e.getMessage(), e.toString());
-        if (e instanceof AccessDeniedException) {
-            return message + ": permission denied";
-        } else if (e instanceof NoSuchFileException) {
-            return message + ": no such file or directory";
-        } else if (e instanceof FileAlreadyExistsException) {
-            return message + ": a file or link of this name exists";
-        } else if (e instanceof NotDirectoryException) {
-            return message + ": not a directory";
+        String implied = implied(e);
+        return Causes.plain(e) + (implied.isEmpty() ? "" : ": " + implied);
+    }
+
+    /** The cause alone. */
+    public static String reason(IOException e) {
+        if (!implied(e).isEmpty()) {
+            return implied(e);
         }
-        return message;
+        return e instanceof FileSystemException named && named.getReason() != null
+                ? named.getReason()
+                : Causes.plain(e);
+    }
+
+    /** The same failure for the path that the user has named, in place of a temporary file or the target of a link. */
+    static FileSystemException about(Path named, FileSystemException e) {
+        return e instanceof AccessDeniedException
+                ? new AccessDeniedException(named.toString())
+                : new FileSystemException(named.toString(), null, reason(e));
+    }
+
+    /** The cause that only the class of {@code e} tells; empty for other classes. */
+    private static String implied(Throwable e) {
+        if (e instanceof AccessDeniedException) {
+            return "permission denied";
+        } else if (e instanceof NoSuchFileException) {
+            return "no such file or directory";
+        } else if (e instanceof FileAlreadyExistsException) {
+            return "a file or link of this name exists";
+        } else if (e instanceof DirectoryNotEmptyException) {
+            return "the directory is not empty";
+        }
+        return e instanceof NotDirectoryException ? "not a directory" : "";
     }
 }

@@ -28,14 +28,16 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
 
     /** Begins again if the cluster has changed meanwhile, or if no node serves a snapshot any more. */
     Backup write(Path file) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try (BackupWriter out = new BackupWriter(file)) {
-                Configuration present = present();
-                SortedMap<String, Long> indexes = write(present, out);
-                return new Backup(file, out.finish(), present.epoch(), indexes);
-            } catch (ClientException e) {
-                if (e.code() != ErrorCode.NOT_READY || attempt == ATTEMPTS) {
-                    throw e;
+        try (BackupWriter out = new BackupWriter(file)) {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    Configuration present = present();
+                    SortedMap<String, Long> indexes = write(present, out);
+                    return new Backup(file, out.finish(), present.epoch(), indexes);
+                } catch (ClientException e) {
+                    if (e.code() != ErrorCode.NOT_READY || attempt == ATTEMPTS || !out.beginAgain()) {
+                        throw e;
+                    }
                 }
             }
         }

@@ -1,9 +1,11 @@
 package io.concordat.cli.bench;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.files.FileErrors;
 import io.concordat.node.Json;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -71,16 +74,20 @@ public final class YardstickCommand extends ResultCommand {
     }
 
     private static double syncedWrite(Path directory) throws IOException {
-        Path file = Files.createTempFile(directory, "yardstick", ".tmp");
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        if (!Files.isDirectory(directory)) {
+            throw CommandFailed.usage("there is no directory " + directory, "a directory on the disk to measure");
+        }
+        Path file = directory.resolve(".yardstick-" + UUID.randomUUID());
+        try (FileChannel channel = FileChannel.open(
+                file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             ByteBuffer block = ByteBuffer.allocateDirect(4_096);
             return median(() -> {
                 block.clear();
                 channel.write(block);
                 channel.force(false);
             });
-        } finally {
-            Files.delete(file);
+        } catch (IOException e) {
+            throw new IOException("cannot write in " + directory + ": " + FileErrors.reason(e), e);
         }
     }
 

@@ -2,9 +2,11 @@ package io.concordat.cli.command;
 
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
+import io.concordat.files.PathTarget;
 import io.concordat.node.Json;
 import io.concordat.remote.Backup;
 import io.concordat.remote.ConcordatAdmin;
@@ -25,14 +27,18 @@ import picocli.CommandLine.Parameters;
                 + " was answered before, and no private key. Needs the cluster's admin.toml.",
         footer = {
             "",
-            "Example:",
+            "Examples:",
             "  concordat backup my.backup --cluster my && concordat verify my.backup",
+            "  concordat backup - --cluster my | gzip > my.backup.gz",
             "",
             "Exit status: 0 it is durable, 1 the nodes write no snapshot (SNAPSHOT_REFUSED), 2 FILE is another kind of"
                     + " file, 3 no quorum, 8 the key is not an administrator's."
         })
 public final class BackupCommand extends ResultCommand {
-    @Parameters(paramLabel = "FILE", description = "A new file, or an earlier backup, which is replaced at the end.")
+    @Parameters(
+            paramLabel = "FILE",
+            converter = PathArguments.Destination.class,
+            description = "A new file, or an earlier backup, which is replaced at the end; - for stdout.")
     private Path file = Path.of("");
 
     @Option(
@@ -51,6 +57,9 @@ public final class BackupCommand extends ResultCommand {
         ClientFile identity = ClientFile.read(directory.resolve(ClientFile.ADMIN));
         try (ConcordatAdmin admin = ConcordatAdmin.open(first, EpochsFile.read(directory, first), identity, timeout)) {
             Backup written = admin.backup(file);
+            if (PathTarget.of(file).descriptor() == 1) {
+                output.leaveStdout();
+            }
             output.result(
                     Json.object(
                             "file", file.toString(),

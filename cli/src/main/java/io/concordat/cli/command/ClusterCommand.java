@@ -254,7 +254,7 @@ public final class ClusterCommand {
             if (follow) {
                 LockSupport.parkNanos(POLL_NANOS);
             }
-        } while (follow && !Thread.currentThread().isInterrupted());
+        } while (follow && !Thread.currentThread().isInterrupted() && !Output.closed());
     }
 
     /** The cluster's directory: an argument, or found as every other command finds it. */

@@ -3,7 +3,12 @@ package io.concordat.cli.command;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
+import io.concordat.files.OutputDirectory;
+import io.concordat.files.OutputFile;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.Interpretation;
@@ -20,7 +25,6 @@ import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.RegisterModels.Register;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -81,7 +85,8 @@ public final class JepsenCheckCommand extends ResultCommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "FILE",
-            description = "A run's directory, or EDN, JSON, log lines or call lines; may be .gz.")
+            converter = PathArguments.Source.class,
+            description = "A run's directory, or EDN, JSON, log lines or call lines; may be .gz; - for stdin.")
     private List<Path> files = List.of();
 
     @Option(names = "--model", required = true, paramLabel = "MODEL", description = "What the object is.")
@@ -159,10 +164,7 @@ public final class JepsenCheckCommand extends ResultCommand {
                     Objects.requireNonNullElse(e.getReason(), "there is no such file"),
                     "a history file or the directory of a run");
         } catch (IOException e) {
-            return refuse(
-                    file,
-                    e instanceof AccessDeniedException ? "permission denied" : e.getMessage(),
-                    "a complete file that can be read");
+            return refuse(file, FileErrors.reason(e), "a complete file that can be read");
         }
         result.print(output, System.nanoTime() - began);
         return UNDECIDED;
@@ -243,11 +245,16 @@ public final class JepsenCheckCommand extends ResultCommand {
                 Output.say(CheckResult.printable(file + ": no window was found within the limits"));
                 return;
             }
-            Path page = Files.createDirectories(directory).resolve(pageName(file));
-            Files.writeString(page, ViolationPage.of(file + ", " + model, window.get()));
+            Path page = directory.resolve(pageName(file));
+            if (!Files.isDirectory(directory)) {
+                OutputDirectory.fill(directory, () -> directory);
+            }
+            try (OutputFile out = output.open(page)) {
+                out.finish(ViolationPage.of(file + ", " + model, window.get()));
+            }
             Output.say(CheckResult.printable("drawn: " + page));
-        } catch (IOException | OutOfMemoryError | MalformedHistoryException e) {
-            refuse(file, "cannot draw the violation in " + directory + ": " + e, "");
+        } catch (IOException | ConfigRefused | OutOfMemoryError | MalformedHistoryException e) {
+            refuse(file, "cannot draw the violation in " + directory + ": " + FileErrors.describe(e), "");
         }
     }
 

@@ -6,6 +6,7 @@ import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.OutputDirectory;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.nemesis.HostCapabilities;
 import io.concordat.jepsen.nemesis.Nemeses;
@@ -222,6 +223,8 @@ public final class JepsenCommand {
                     .format(LocalDateTime.now(ZoneId.systemDefault()));
             Path chosen = out != null ? out : Path.of("jepsen", protocol + "-" + workload + "-" + now);
             ClusterInit.requireNew(chosen);
+            // Shows that it can be written. A run keeps what it has recorded, even after a signal.
+            OutputDirectory.create(chosen).close();
             return chosen;
         }
 

@@ -2,6 +2,7 @@ package io.concordat.cli.command;
 
 import io.concordat.cli.CommandFailed;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.FileErrors;
 import io.concordat.jepsen.history.internal.Printable;
 import java.io.File;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class KnossosInstallation {
             try {
                 install(repositories);
             } catch (IOException e) {
-                throw failure(e.toString(), "Set XDG_CACHE_HOME to a directory that can be written.");
+                throw failure(FileErrors.describe(e), "Set XDG_CACHE_HOME to a directory that can be written.");
             }
         }
         return directory + File.separator + "*";

@@ -5,6 +5,7 @@ import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.change.JoinCommand;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import io.concordat.jepsen.nemesis.ByzantineNode;
@@ -62,6 +63,7 @@ public final class NodeCommand extends ResultCommand {
     @Option(
             names = "--secret",
             paramLabel = "FILE",
+            converter = PathArguments.Source.class,
             description = "The secret of the peers, 32 or more random characters (else CONCORDAT_SECRET_FILE).")
     private @Nullable Path secret;
 

@@ -2,6 +2,7 @@ package io.concordat.cli.command;
 
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.Json;
 import io.concordat.node.RestoredCluster;
@@ -32,7 +33,11 @@ import picocli.CommandLine.Parameters;
                     + " nothing was written."
         })
 public final class RestoreCommand extends ResultCommand {
-    @Parameters(index = "0", paramLabel = "FILE", description = "What `concordat backup` has written.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            converter = PathArguments.Source.class,
+            description = "What `concordat backup` has written; - for stdin.")
     private Path file = Path.of("");
 
     @Parameters(index = "1", paramLabel = "DIR", description = "A new or empty directory.")

@@ -1,6 +1,7 @@
 package io.concordat.cli.command;
 
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.remote.internal.forming.FormSettings;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -12,6 +13,7 @@ final class SecretOption {
     @Option(
             names = "--secret",
             paramLabel = "FILE",
+            converter = PathArguments.Source.class,
             description = "If the cluster has formed from a secret: the secret with which nodes join the new one"
                     + " (else CONCORDAT_SECRET_FILE).")
     private @Nullable Path secret;

@@ -61,7 +61,7 @@ public final class StatusCommand extends ClientCommand {
                         : ErrorCode.NO_QUORUM.exit();
             }
             LockSupport.parkNanos(WATCH_NANOS);
-            if (Thread.interrupted()) {
+            if (Thread.interrupted() || Output.closed()) {
                 return 0;
             }
         }

@@ -8,10 +8,12 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.GroupOptions;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
+import io.concordat.files.OutputFile;
 import io.concordat.node.Json;
 import io.concordat.protocol.ProofRules;
 import io.concordat.protocol.ProofRules.Evidence;
@@ -58,16 +60,23 @@ public final class EvidenceCommand {
             name = "export",
             description = "Write all of it into a file, one piece a line, which `verify FILE --keys` checks anywhere.")
     void export(
-            @Parameters(paramLabel = "FILE") Path file,
+            @Parameters(
+                            paramLabel = "FILE",
+                            converter = PathArguments.Destination.class,
+                            description = "Is replaced; - for stdout.")
+                    Path file,
             @Mixin Source source,
             @Mixin ClientOptions target,
             @Mixin Output output)
             throws IOException {
-        List<String> lines = Collected.from(source.node, target).stream()
-                .flatMap(group -> group.export().stream())
-                .toList();
-        if (!lines.isEmpty()) {
-            Files.write(file, lines);
+        List<String> lines;
+        try (OutputFile out = output.open(file)) {
+            lines = Collected.from(source.node, target).stream()
+                    .flatMap(group -> group.export().stream())
+                    .toList();
+            if (!lines.isEmpty()) {
+                out.finish(String.join("\n", lines) + "\n");
+            }
         }
         output.result(
                 Json.object("exported", lines.size(), "file", file.toString()),

@@ -18,6 +18,7 @@ import io.concordat.crypto.Verifier.CachingVerifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
+import io.concordat.files.InputFile;
 import io.concordat.node.Json;
 import io.concordat.protocol.ProofRules.Evidence;
 import io.concordat.protocol.Receipt;
@@ -25,13 +26,15 @@ import io.concordat.remote.Protocols;
 import io.concordat.remote.internal.EpochProofs;
 import io.concordat.remote.internal.ReceiptJson;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * A file of proofs, one JSON object a line or one over several: receipts, and evidence of equivocation. They are
@@ -44,7 +47,8 @@ final class ProofFile {
 
     private static final String EVIDENCE = "concordat-evidence/1";
     private static final String EVIDENCE_WITH_EPOCHS = "concordat-evidence/2";
-    private static final long MAX_BYTES = 64 << 20;
+    private static final Pattern FORMATS = Pattern.compile("concordat-(receipt|evidence)");
+    private static final int MAX_BYTES = 64 << 20;
     private static final int SIGNATURE_BYTES = 64;
     /** The text may be hostile: bounded in depth, no key twice. */
     private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
@@ -74,14 +78,23 @@ final class ProofFile {
         return keys(first, EpochsFile.read(clusterFile.toAbsolutePath().resolveSibling(""), first));
     }
 
+    /** Whether the file names the format of a proof. It may still be damaged or forged. */
+    static boolean resemblesProof(InputFile file) throws IOException {
+        return FORMATS.matcher(file.first(MAX_BYTES).toUtf8()).find();
+    }
+
     /** Checks every proof in {@code file}. Of each: {@code ok}, and what it proves, or the field that is wrong. */
-    static List<Map<String, Object>> check(Path file, EpochProofs known) throws IOException {
-        if (Files.size(file) > MAX_BYTES) {
-            throw CommandFailed.usage(file + " is too large for a proof file", "what --receipt or export wrote");
+    static List<Map<String, Object>> check(InputFile file, EpochProofs known) throws IOException {
+        Bytes content = file.first(MAX_BYTES + 1);
+        if (content.length() > MAX_BYTES) {
+            throw CommandFailed.usage(file.name() + " is too large for a proof file", "what --receipt or export wrote");
         }
         String text;
         try {
-            text = Files.readString(file);
+            text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(content.toArray()))
+                    .toString();
         } catch (CharacterCodingException e) {
             return List.of(refuted(new NotProof("form", "it is not text")));
         }

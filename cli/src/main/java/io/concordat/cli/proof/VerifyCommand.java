@@ -2,6 +2,7 @@ package io.concordat.cli.proof;
 
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.internal.log.LogAudit;
 import io.concordat.engine.internal.log.LogAudit.AuditTerms;
@@ -10,9 +11,10 @@ import io.concordat.files.BackupFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
+import io.concordat.files.InputFile;
 import io.concordat.files.NodeFile;
-import io.concordat.node.ClusterRestore;
 import io.concordat.node.Json;
+import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.remote.Backup;
 import io.concordat.remote.Protocols;
 import io.concordat.storage.DurableFiles;
@@ -45,26 +47,32 @@ import picocli.CommandLine.Parameters;
             "  concordat verify receipt.json --keys my/cluster.toml"
         })
 public final class VerifyCommand extends ResultCommand {
-    @Parameters(paramLabel = "DIR/node-I|FILE", description = "A node's directory, a backup, or a file of proofs.")
+    @Parameters(
+            paramLabel = "DIR/node-I|FILE",
+            converter = PathArguments.Source.class,
+            description = "A node's directory, a backup, or a file of proofs; - for stdin.")
     private Path home = Path.of("");
 
     @Option(
             names = "--keys",
             paramLabel = "DIR/cluster.toml",
+            converter = PathArguments.Source.class,
             description = "Whose signatures count, for a file of proofs. A node's directory brings its own copy.")
     private @Nullable Path keys;
 
     @Override
     public Integer call() throws IOException {
         Path known = keys;
-        if (BackupFile.isBackup(home)) {
-            return backup();
+        if (Files.notExists(home)) {
+            throw CommandFailed.usage(
+                    "there is no " + home,
+                    "a node's directory that `concordat init` has written, a backup, or a file of proofs");
         }
-        if (Files.isRegularFile(home)) {
-            if (known == null) {
-                throw CommandFailed.usage("verify " + home + ": whose signatures count?", "--keys DIR/cluster.toml");
+        if (!Files.isDirectory(home)) {
+            try (InputFile file = InputFile.open(home)) {
+                file.refuseTerminal();
+                return BackupFile.isBackup(file) ? backup(file) : proofs(file);
             }
-            return proofs(ProofFile.check(home, ProofFile.keys(known)));
         }
         ClusterFile cluster = ClusterFile.read(known == null ? home.resolve(ClusterFile.NAME) : known);
         List<Integer> groups =
@@ -109,21 +117,31 @@ public final class VerifyCommand extends ResultCommand {
         return found;
     }
 
-    private int backup() throws IOException {
-        Backup whole = ClusterRestore.from(home).verify();
+    private int backup(InputFile file) throws IOException {
+        Backup whole = new BackupSnapshots(BackupFile.open(file)).verify();
         output.facts(
                 "ok",
                 Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes()));
         return 0;
     }
 
-    private int proofs(List<Map<String, Object>> found) {
+    private int proofs(InputFile file) throws IOException {
+        boolean resembles = ProofFile.resemblesProof(file);
+        String foreign = home + " is no backup, receipt or evidence";
+        if (keys == null) {
+            throw resembles
+                    ? CommandFailed.usage("verify " + home + ": whose signatures count?", "--keys DIR/cluster.toml")
+                    : CommandFailed.usage(
+                            foreign,
+                            "a file of `backup`, --receipt or `evidence export`, not compressed; or a node's directory");
+        }
+        List<Map<String, Object>> found = ProofFile.check(file, ProofFile.keys(keys));
         found.forEach(proof -> output.facts(Boolean.TRUE.equals(proof.get("ok")) ? "ok" : "PROVES NOTHING", proof));
         for (Map<String, Object> proof : found) {
             if (!Boolean.TRUE.equals(proof.get("ok"))) {
                 throw new CommandFailed(
                         ErrorCode.VERIFICATION_FAILED,
-                        proof.get("field") + ": " + proof.get("message"),
+                        proof.get("field") + ": " + proof.get("message") + (resembles ? "" : "; " + foreign),
                         "what the group's members and the client have signed");
             }
         }
@@ -151,8 +169,9 @@ public final class VerifyCommand extends ResultCommand {
         output.facts("DAMAGED", result);
         String record = first.record().isEmpty() ? "" : " record " + first.record();
         throw new CommandFailed(
-                ErrorCode.VERIFICATION_FAILED,
-                first.file() + " offset " + first.offset() + record + ": " + first.message(),
-                "the bytes that were written");
+                        ErrorCode.VERIFICATION_FAILED,
+                        first.file() + " offset " + first.offset() + record + ": " + first.message(),
+                        "the bytes that were written")
+                .next("Do not start the node. If the others have a quorum, move data/ away: it recovers from them.");
     }
 }

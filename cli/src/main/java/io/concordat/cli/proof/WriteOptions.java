@@ -5,15 +5,17 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.FileErrors;
+import io.concordat.files.OutputFile;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.Protocols;
 import io.concordat.remote.internal.EpochProofs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,16 +36,26 @@ public final class WriteOptions {
     @Option(
             names = "--receipt",
             paramLabel = "FILE",
+            converter = PathArguments.Destination.class,
             description = "Save what proves to others that the group executed this and what came of it (PBFT);"
-                    + " check it with `verify`.")
+                    + " check it with `verify`. With -, it goes to stdout and the result to stderr.")
     private @Nullable Path file;
+
+    private @Nullable OutputFile opened;
 
     /** Connects, and fails when there could be no receipt afterwards although one is asked for. */
     public ClusterConnection connect() {
+        if (file != null && opened == null) {
+            try {
+                opened = output.open(file);
+            } catch (IOException e) {
+                throw CommandFailed.of(e);
+            }
+        }
         ClusterConnection connection = target.connect();
         try {
             if (file != null) {
-                requireReceipts(connection.refresh(), file);
+                requireReceipts(connection.refresh());
             }
             return connection;
         } catch (CommandFailed e) {
@@ -52,21 +64,17 @@ public final class WriteOptions {
         }
     }
 
-    private static void requireReceipts(ClusterFile cluster, Path wanted) {
+    private static void requireReceipts(ClusterFile cluster) {
         if (!Protocols.named(cluster.protocol()).proofs().certifies()) {
             throw CommandFailed.usage(
                     "--receipt: members of a " + cluster.protocol() + " group sign nothing that proves an execution",
                     "a cluster made with --protocol pbft, or switched to it");
         }
-        Path folder = wanted.toAbsolutePath().getParent();
-        if (Files.isDirectory(wanted) || folder == null || !Files.isDirectory(folder)) {
-            throw CommandFailed.usage("--receipt: cannot write " + wanted, "a file in a directory that exists");
-        }
     }
 
     /** Asks for the receipt of the one command of {@code session}, and saves it. Does nothing without --receipt. */
     public void saveReceipt(ClusterConnection connection, Bytes session) {
-        Path wanted = file;
+        OutputFile wanted = opened;
         if (wanted == null) {
             return;
         }
@@ -77,10 +85,18 @@ public final class WriteOptions {
                 Proofs.through(connection.client())
                         .receipt(session, FIRST, part -> keys.get().check(group, part), target.timeout()),
                 target.timeout());
+        String text;
         try {
-            Files.writeString(wanted, keys.get().toJson(receipt) + "\n");
-        } catch (IOException | MalformedException e) {
-            throw new CommandFailed(ErrorCode.NO_RECEIPT, "cannot write " + wanted + ": " + e, "");
+            text = keys.get().toJson(receipt);
+        } catch (MalformedException e) {
+            throw new CommandFailed(ErrorCode.NO_RECEIPT, "the receipt is malformed: " + e.getMessage(), "");
+        }
+        try (wanted) {
+            wanted.finish(text + "\n");
+        } catch (IOException e) {
+            // Nodes do not give it a second time.
+            throw new CommandFailed(ErrorCode.NO_RECEIPT, FileErrors.describe(e) + "\n" + text, "")
+                    .next("The command was executed: do not repeat it. Its receipt is in this message.");
         }
     }
 }

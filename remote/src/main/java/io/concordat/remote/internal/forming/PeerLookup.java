@@ -7,6 +7,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
+import io.concordat.files.PathTarget;
 import io.concordat.net.ClusterSecret;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.GuestRefused;
@@ -32,12 +33,26 @@ import java.util.stream.Collectors;
  * @param identity the administrator that the secret stands for
  */
 public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
+    /** A pipe can be read only once, and a node needs its secret both to form a cluster and to serve it. */
+    private static final Map<Path, ClusterSecret> FROM_PIPES = new ConcurrentHashMap<>();
+
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Throws {@link ConfigRefused}. */
     public static ClusterSecret readSecret(Path file) {
         try {
-            return ClusterSecret.read(file);
+            PathTarget.Kind kind = PathTarget.of(file).kind();
+            if (kind == PathTarget.Kind.DIRECTORY) {
+                throw new IOException(file + " is a directory");
+            }
+            ClusterSecret secret = FROM_PIPES.get(file);
+            if (secret == null) {
+                secret = ClusterSecret.read(file);
+            }
+            if (kind == PathTarget.Kind.STREAM) {
+                FROM_PIPES.put(file, secret);
+            }
+            return secret;
         } catch (IOException e) {
             throw ConfigRefused.usage(
                     "no secret: " + FileErrors.describe(e),
