@@ -30,7 +30,7 @@ metadata:
   name: concordat
 spec:
   serviceName: concordat
-  # Further pods join by themselves. Run `concordat member remove` before you lower this.
+  # Further pods join by themselves while the secret is valid. Run `concordat member remove` before you lower this.
   replicas: 3
   # Otherwise the first pod would wait for ever for the other founders.
   podManagementPolicy: Parallel
@@ -81,7 +81,8 @@ spec:
               value: /etc/concordat/secret
             - name: CONCORDAT_SETTINGS
               value: listen=$(POD_IP) http.enabled=true http.listen=$(POD_IP) jvm.heap=512MiB
-            # For commands in `kubectl exec`.
+            # Commands in `kubectl exec` keep files there that they can fetch again. /tmp ends with the pod, so copy
+            # the key of a new administrator out of it before you revoke the secret or switch to pbft.
             - name: XDG_STATE_HOME
               value: /tmp
           ports:

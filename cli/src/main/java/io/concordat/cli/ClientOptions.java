@@ -2,7 +2,10 @@ package io.concordat.cli;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.MemberArgument;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.ServiceContext;
@@ -79,8 +82,8 @@ public final class ClientOptions {
         try (ClusterConnection connection = ofFirstGroup().connect()) {
             refresh(connection, timeout);
             List<String> names = groups(connection.present());
-            ConnectionPool shared =
-                    new ConnectionPool(connection.cluster(), connection.client().history(), readIdentity());
+            ConnectionPool shared = new ConnectionPool(
+                    directory(), connection.cluster(), connection.client().history(), readIdentity());
             List<ClientOptions> all = new ArrayList<>();
             for (String name : names) {
                 ClientOptions one = copy(name, admin);
@@ -143,17 +146,25 @@ public final class ClientOptions {
         return Files.notExists(client) && Files.exists(administrator) ? administrator : client;
     }
 
-    /** Fails unless {@code node} is a voter or a learner. It may have been added since the last command. */
-    public int member(ClusterConnection connection, int node) {
-        List<Integer> members = connection.client().allMembers();
-        if (!members.contains(node) && pool == null) {
+    /** The number of a voter or learner. It may have been added, or have got its name, since the last command. */
+    public int member(ClusterConnection connection, String member) {
+        EpochHistory history = connection.client().history();
+        boolean known = MemberNames.isNumber(member)
+                && history.roster().member(Integer.parseInt(member)).isPresent();
+        if (!known && pool == null) {
             try (ClusterConnection first = ofFirstGroup().connect()) {
                 refresh(first, timeout);
-                members = first.client().allMembers();
+                history = first.client().history();
             }
         }
-        if (!members.contains(node)) {
-            throw CommandFailed.usage("there is no node " + node + " in the cluster", "one of " + members);
+        int node = MemberArgument.number(member, history);
+        if (history.roster().member(node).isEmpty()) {
+            throw CommandFailed.usage(
+                    "there is no node " + member + " in the cluster",
+                    "one of "
+                            + history.roster().members().stream()
+                                    .map(MemberNames::shown)
+                                    .toList());
         }
         return node;
     }

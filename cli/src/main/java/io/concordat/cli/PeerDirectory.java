@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The directory of a cluster that the environment names by its peers and its secret. Commands read it as one that init
  * has written, and keep their sessions in it.
  */
-final class PeerDirectory {
+public final class PeerDirectory {
     /** The environment is that of the process, so the peers are asked once. */
     private static @Nullable Path found;
 
@@ -39,6 +39,13 @@ final class PeerDirectory {
             found = store(clusters(), PeerLookup.find(peers, Arguments.path(secret), timeout));
         }
         return found;
+    }
+
+    /** Whether {@code path} is in such a directory. Operators do not know of it, and may delete it at any time. */
+    public static boolean holds(Path path) {
+        return path.toAbsolutePath()
+                .normalize()
+                .startsWith(clusters().toAbsolutePath().normalize());
     }
 
     private static Path clusters() {

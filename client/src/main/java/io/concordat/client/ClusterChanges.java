@@ -8,8 +8,11 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.MemberKeys;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.UserCode;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +47,12 @@ public final class ClusterChanges {
 
     private final ClusterClient client;
     private final Consumer<MemberProgress> progress;
+    private final Map<Integer, Bytes> clientKeys;
 
-    private ClusterChanges(ClusterClient client, Consumer<MemberProgress> progress) {
+    private ClusterChanges(ClusterClient client, Consumer<MemberProgress> progress, Map<Integer, Bytes> clientKeys) {
         this.client = client;
         this.progress = progress;
+        this.clientKeys = clientKeys;
     }
 
     /**
@@ -57,14 +63,25 @@ public final class ClusterChanges {
         if (client.history().group() != client.setup.group()) {
             throw new IllegalArgumentException("group 0 decides changes, not group " + client.setup.group());
         }
-        return new ClusterChanges(client, member -> {});
+        return new ClusterChanges(client, member -> {}, Map.of());
     }
 
     /** While a change waits for a member, {@code listener} is called several times a second, as callbacks are. */
     public ClusterChanges onProgress(Consumer<MemberProgress> listener) {
         return new ClusterChanges(
                 client,
-                member -> client.deliver(() -> UserCode.run("A listener for progress", () -> listener.accept(member))));
+                member -> client.deliver(() -> UserCode.run("A listener for progress", () -> listener.accept(member))),
+                clientKeys);
+    }
+
+    /**
+     * The cluster does not know which client key {@code concordat init} has written to the directory of which node. A
+     * change through the result that removes or replaces one of these nodes also revokes its key.
+     *
+     * @param keys public keys, by the number of their node
+     */
+    public ClusterChanges withClientKeysOfNodes(Map<Integer, Bytes> keys) {
+        return new ClusterChanges(client, progress, Map.copyOf(keys));
     }
 
     /**
@@ -152,7 +169,7 @@ public final class ClusterChanges {
         long deadline = client.deadline(timeout);
         AtomicBoolean deferred = new AtomicBoolean();
         CompletableFuture<Configuration> first = run(timeout, (next, survey) -> {
-            Configuration edited = Invitation.tidied(edit.apply(next, survey));
+            Configuration edited = completed(next, edit.apply(next, survey), survey.history());
             // A node takes an address of its file that no epoch has certified for a local one, and keeps it.
             deferred.set(next.epoch() == 1 && movesAMember(next, edited));
             return deferred.get() ? next : edited.equals(next) ? null : edited;
@@ -169,11 +186,25 @@ public final class ClusterChanges {
         return result;
     }
 
+    /** Adds what follows from the removal of a member, whichever call has removed it. */
+    private Configuration completed(Configuration before, Configuration edited, EpochHistory history) {
+        Configuration ended = Succession.ended(before.roster(), edited, history);
+        return Invitation.tidied(
+                MemberKeys.withoutThoseOfRemoved(before, MemberKeys.attributed(before, ended, clientKeys)));
+    }
+
     private static boolean movesAMember(Configuration from, Configuration to) {
-        return from.roster().members().stream().anyMatch(member -> to.roster()
-                .member(member.node())
-                .filter(later -> !later.equals(later.at(member.host(), member.peerPort(), member.clientPort())))
-                .isPresent());
+        return from.roster().members().stream().anyMatch(member -> moves(from, to, member.node()));
+    }
+
+    static boolean moves(Configuration from, Configuration to, int node) {
+        return from.roster()
+                .member(node)
+                .flatMap(member -> to.roster()
+                        .member(node)
+                        .filter(later ->
+                                !later.equals(later.at(member.host(), member.peerPort(), member.clientPort()))))
+                .isPresent();
     }
 
     /** Begins a new epoch with the same configuration. A member that has lost its disk may vote again in it. */
@@ -208,9 +239,9 @@ public final class ClusterChanges {
                 .findFirst();
     }
 
-    /** Makes a learner a voter. Waits until it runs and has caught up. */
+    /** Makes a learner a voter when it has caught up. The successor of a lost voter takes its place. */
     public CompletableFuture<Configuration> promote(int node, Duration timeout) {
-        return change(next -> next.withMember(member(next, node).asVoter(true)), timeout);
+        return change(next -> Succession.promoted(next, member(next, node)), timeout);
     }
 
     /** The node may be stopped when this has completed. It may be the leader, and it may be dead. */
@@ -218,7 +249,7 @@ public final class ClusterChanges {
         return change(next -> without(next, node), timeout);
     }
 
-    /** Promotes the learner {@code with} and removes {@code node} in one step. */
+    /** Promotes the learner {@code with} and removes {@code node} in one step. A learner without a name gets its name. */
     public CompletableFuture<Configuration> replace(int node, int with, Duration timeout) {
         UnaryOperator<Configuration> replace = next -> {
             if (node == with) {
@@ -228,12 +259,24 @@ public final class ClusterChanges {
             if (successor.voter() && next.roster().member(node).isPresent()) {
                 throw new IllegalArgumentException("node " + with + " votes already; only a learner replaces a member");
             }
-            return without(next.withMember(successor.asVoter(true)), node);
+            int meant = Succession.predecessor(next.roster(), with)
+                    .map(ClusterMember::node)
+                    .orElse(node);
+            if (meant != node) {
+                throw new IllegalArgumentException("node " + with + " is the successor of node " + meant);
+            }
+            return next.roster()
+                    .member(node)
+                    .map(old -> Succession.replaced(next, old, successor))
+                    .orElseGet(() -> without(next.withMember(successor.asVoter(true)), node));
         };
         return change(replace, timeout);
     }
 
-    /** Gives a member another address. */
+    /**
+     * Gives a member another address. It is refused with NO_QUORUM if the member cannot listen there and the other
+     * voters are no quorum without it, and with USAGE if its new ports are taken.
+     */
     public CompletableFuture<Configuration> move(int node, MemberAddress to, Duration timeout) {
         return change(
                 next -> next.withMember(member(next, node).at(to.host(), to.peerPort(), to.clientPort())), timeout);
@@ -283,7 +326,9 @@ public final class ClusterChanges {
         return new ClientException(
                 ErrorCode.NO_SUCH_NODE,
                 "node " + node + " is none of "
-                        + Survey.numbers(configuration.roster().members()));
+                        + configuration.roster().members().stream()
+                                .map(MemberNames::shown)
+                                .toList());
     }
 
     /** Enrols a key, or gives an enrolled one this name and role. */
@@ -323,7 +368,8 @@ public final class ClusterChanges {
         if (secret.key().equals(client.setup.clientKey())) {
             throw new IllegalArgumentException(
                     "the switch to pbft revokes the secret, because every member has it. Add an"
-                            + " administrator (`concordat client add --role admin`), and switch with that key");
+                            + " administrator (`concordat client add --role admin --out DIR`), keep a copy of DIR on"
+                            + " another machine, and switch with that key");
         }
         return next.withClients(others(next, secret.key()).toList());
     }

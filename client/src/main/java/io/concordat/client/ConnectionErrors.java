@@ -102,7 +102,7 @@ final class ConnectionErrors {
     String withAdvice(String message) {
         return followsEpochs && allFailed() && !busy()
                 ? message + "; if all these members have been replaced, copy the file epochs of a present one to the"
-                        + " directory of cluster.toml"
+                        + " directory of cluster.toml; if they run at other addresses, list those in addresses.toml there"
                 : message;
     }
 

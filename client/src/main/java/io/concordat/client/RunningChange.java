@@ -284,7 +284,10 @@ final class RunningChange {
             refusals.entrySet()
                     .removeIf(each -> !each.getValue().isFinal()
                             || proposal.next().roster().member(each.getKey()).isEmpty());
-            if (refusals.size() >= survey.roster().oneCorrect()) {
+            // Only a member itself can try its new address.
+            boolean ofMoved = refusals.keySet().stream()
+                    .anyMatch(node -> ClusterChanges.moves(survey.configuration(), proposal.next(), node));
+            if (ofMoved || refusals.size() >= survey.roster().oneCorrect()) {
                 throw new ClientException(
                         refusals.values().iterator().next().code(), "the change is refused" + Survey.listed(refusals));
             }

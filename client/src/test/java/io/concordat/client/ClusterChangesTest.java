@@ -6,14 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.Succession;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +76,103 @@ class ClusterChangesTest {
             assertThat(done(changes.remove(1, TIMEOUT), SOON).epoch()).isEqualTo(2);
         }
         assertThat(Survey.numbers(nodes.present.roster().voters())).containsExactly(2, 3, 4, 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"remove", "replace", "edit"})
+    void theClientKeyOfANamedMemberEndsWithIt(String way) {
+        nodes.handOver(next -> named(named(next, 1, "a"), 2, "b").withMember(member(5, false)));
+        Configuration now = done(
+                switch (way) {
+                    case "remove" -> changes.remove(2, TIMEOUT);
+                    case "replace" -> changes.replace(2, 5, TIMEOUT);
+                    default -> changes.change(next -> next.withoutMember(2), TIMEOUT);
+                },
+                SOON);
+
+        assertThat(now.clients()).extracting(EnrolledClient::name).containsExactlyInAnyOrder("admin", "member-a");
+        assertThat(now.roster().member(5).orElseThrow().name()).isEqualTo(way.equals("replace") ? "b" : "");
+    }
+
+    @Test
+    void anUnnamedKeyEndsWithTheNodeThatTheCallerNamesForIt() {
+        Map<Integer, Bytes> keys =
+                Map.of(1, signer(101).publicKey(), 2, signer(102).publicKey());
+        EnrolledClient first = new EnrolledClient("", signer(101).publicKey(), false);
+        nodes.handOver(next -> withClient(
+                withClient(next, first), new EnrolledClient("", signer(102).publicKey(), false)));
+
+        Configuration now = done(changes.withClientKeysOfNodes(keys).remove(2, TIMEOUT), SOON);
+        assertThat(now.clients())
+                .containsExactlyInAnyOrder(first, new EnrolledClient("admin", ChangingNodes.ADMIN, true));
+    }
+
+    @Test
+    void aSuccessorTakesThePlaceAndTheNameOfItsPredecessorOnly() {
+        beginSuccessionOfTheFourth();
+        assertFails(changes.replace(3, 5, TIMEOUT), SOON, ErrorCode.USAGE, "successor of node 4");
+
+        Configuration now = done(changes.promote(5, TIMEOUT), SOON);
+        assertThat(now.roster().members())
+                .extracting(each -> each.node() + " " + each.host() + " " + each.name())
+                .containsExactly("1 h1 ", "2 h2 ", "3 h3 ", "5 h4 d");
+        assertThat(now.clients()).hasSize(1);
+        assertThat(done(changes.replace(4, 5, TIMEOUT), SOON)).isEqualTo(now);
+    }
+
+    @Test
+    void aVoterGetsItsAddressBackWhenItsSuccessorIsRemoved() {
+        Roster before = beginSuccessionOfTheFourth();
+        assertThat(done(changes.remove(5, TIMEOUT), SOON).roster()).isEqualTo(before);
+        assertThat(nodes.present.clients()).extracting(EnrolledClient::name).contains("member-d");
+    }
+
+    private Roster beginSuccessionOfTheFourth() {
+        start("pbft");
+        nodes.handOver(next -> named(next, 4, "d"));
+        Roster before = nodes.present.roster();
+        nodes.handOver(next -> Succession.begun(next, before.voter(4).orElseThrow(), 5)
+                .withMember(member(5, false).at("h4", 1, 2)));
+        assertThat(ChangeRules.violation(nodes.present, nodes.present.next())).isNull();
+        return before;
+    }
+
+    private static Configuration named(Configuration next, int node, String name) {
+        ClusterMember member = new ClusterMember(node, signer(node).publicKey(), true, "h" + node, 1, 2, name);
+        return withClient(
+                next.withMember(member),
+                new EnrolledClient("member-" + name, signer(100 + node).publicKey(), false));
+    }
+
+    private static Configuration withClient(Configuration next, EnrolledClient added) {
+        return next.withClients(
+                Stream.concat(next.clients().stream(), Stream.of(added)).toList());
+    }
+
+    @Test
+    void aMemberThatCannotFollowItsMoveCountsForNoQuorum() {
+        nodes.handOver(next -> next.withoutMember(4));
+        nodes.node(2).refusal = "NO_QUORUM";
+        nodes.network.down.add(3);
+        assertFails(
+                changes.move(2, FIFTH, TIMEOUT),
+                Duration.ofSeconds(4),
+                ErrorCode.NO_QUORUM,
+                "lose the quorum",
+                "node 2");
+
+        nodes.network.down.clear();
+        assertThat(done(changes.move(2, FIFTH, TIMEOUT), Duration.ofSeconds(2)).epoch())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void underPbftAMovedMemberAloneCanRefuseItsAddress() {
+        start("pbft");
+        nodes.handOver(next -> next);
+        nodes.node(2).refusal = "USAGE";
+        assertFails(changes.move(2, FIFTH, TIMEOUT), SOON, ErrorCode.USAGE, "node 2");
+        assertThat(nodes.present.epoch()).isEqualTo(1);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.concordat.net;
 
+import io.concordat.error.internal.Causes;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.Inet4Address;
@@ -8,13 +9,13 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Chooses the address on which a port is opened, and explains why it cannot be opened. */
 final class ListenAddress {
     private static final String OTHER_ADDRESS =
-            ". Correct the host in cluster.toml, or set listen = \"0.0.0.0\" in node.toml";
+            ". Correct the host with `concordat member move`, or without a quorum in addresses.toml beside cluster.toml."
+                    + " If the others do reach this node there, set listen = \"0.0.0.0\" in node.toml";
 
     private ListenAddress() {}
 
@@ -34,9 +35,10 @@ final class ListenAddress {
     }
 
     static UncheckedIOException notBound(InetSocketAddress address, Throwable cause) {
-        String reported = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        String reported = Causes.plain(cause);
         String advice = isLocal(address.getAddress())
-                ? ". Stop the process that has this port, or choose another port in cluster.toml"
+                ? ". Stop the process that has this port, or choose another port with `concordat member move` or in"
+                        + " addresses.toml beside cluster.toml"
                 : "; this host does not have the address "
                         + address.getAddress().getHostAddress() + OTHER_ADDRESS;
         return refused(address, reported + advice, cause);

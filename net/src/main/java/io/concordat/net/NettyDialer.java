@@ -102,6 +102,11 @@ public final class NettyDialer implements ClientDialer {
         endpoint.current().settled(history.epoch());
     }
 
+    /** Where {@code node} listens for clients from now on, whatever an epoch says; used by the next dial. */
+    public void locate(int node, InetSocketAddress address) {
+        connector.addresses().locate(node, address);
+    }
+
     /**
      * Receives certificates of later epochs, on a thread of the dialer. They come from a handshake that has failed
      * because the node has another key or number now. The dialer has verified them, and follows them by itself.

@@ -1,7 +1,10 @@
 package io.concordat.net;
 
 import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.Succession;
 import io.concordat.net.Enrolment.LastListing;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -52,7 +55,7 @@ final class NodeAddresses {
         if (history == null || listing == null) {
             Optional.ofNullable(ofFile.get(node)).ifPresent(candidates::add);
         } else {
-            InetSocketAddress agreed = address(listing.member());
+            InetSocketAddress agreed = address(Succession.atHome(listing.member(), history));
             candidates.add(agreed);
             // Each cluster.toml may have its own address for a node. Only one that the node was moved from is void.
             InetSocketAddress own = ofFile.get(node);
@@ -60,12 +63,19 @@ final class NodeAddresses {
                 candidates.add(own);
             }
             candidates.removeIf(address -> history.roster().members().stream()
-                    .anyMatch(other -> other.node() != node && same(address(other), address)));
+                    .anyMatch(other ->
+                            other.node() != node && same(address(other), address) && hasJoined(other, history)));
         }
         return candidates.stream()
                 .filter(address -> address.getPort() != 0)
                 .sorted(Comparator.comparing(address -> !address.equals(reached.get(node))))
                 .toList();
+    }
+
+    /** Until a successor has joined, its predecessor may return at their address. */
+    private static boolean hasJoined(ClusterMember member, EpochHistory history) {
+        Configuration newest = history.configuration();
+        return newest == null || !Invitation.isOpen(newest, member.node());
     }
 
     private boolean wasAgreed(InetSocketAddress address, int node, EpochHistory history) {

@@ -467,7 +467,8 @@ final class PeerLink {
             if (link.isNews("unresolved")) {
                 LOG.warn(
                         "node {}: node {} cannot be reached: {}. The lookup is repeated every second."
-                                + " Check the name service, and the host in cluster.toml.",
+                                + " Check the name service. Correct a wrong host with `concordat member move`, or"
+                                + " without a quorum in addresses.toml beside cluster.toml.",
                         link.endpoint.self(),
                         link.node,
                         refusal.message());

@@ -3,11 +3,15 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Succession;
+import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
+import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
@@ -31,6 +35,7 @@ final class EpochFiles {
     private final ClusterFile file;
     private final FirstEpochFile origin;
     private final EpochHistory known;
+    private final AddressOverrides overrides;
     private boolean raised;
 
     private EpochFiles(Path home, ClusterFile file, FirstEpochFile origin, EpochHistory known) {
@@ -38,6 +43,7 @@ final class EpochFiles {
         this.file = file;
         this.origin = origin;
         this.known = known;
+        this.overrides = AddressOverrides.read(home);
     }
 
     /** Writes nothing. Throws {@link ConfigRefused}, also for a {@code cluster.toml} that matches no epoch. */
@@ -91,11 +97,42 @@ final class EpochFiles {
     }
 
     /**
-     * {@code member} at the address that this node uses for it. An address in {@code cluster.toml} that the cluster has
+     * {@code member} at the address that this node uses for it.
+     */
+    ClusterMember located(ClusterMember member, EpochHistory history) {
+        return overrides.of(member).orElseGet(() -> inClusterFile(Succession.atHome(member, history), history));
+    }
+
+    /** Whether a local file has the last word on the address of {@code member}. */
+    boolean isOverridden(ClusterMember member) {
+        return overrides.of(member).isPresent() || edited(member.node());
+    }
+
+    /** An override that is forgotten would hide the next move. */
+    void warnOfOverrides() {
+        for (ClusterMember member : known.roster().members()) {
+            overrides
+                    .of(member)
+                    .ifPresent(at -> LOG.warn(
+                            "{} puts node {} at {}; the agreed address is {}. Delete that line once both are equal:"
+                                    + " `concordat member move` changes the agreed one.",
+                            AddressOverrides.NAME,
+                            MemberNames.shown(member),
+                            new HostAddress(at.host(), at.peerPort()),
+                            new HostAddress(member.host(), member.peerPort())));
+        }
+        List<String> unused = overrides.unused(known.roster().members());
+        if (!unused.isEmpty()) {
+            LOG.warn("{} lists {}, but no member has such a number or name.", AddressOverrides.NAME, unused);
+        }
+    }
+
+    /**
+     * The way of earlier releases, which covers only the first members. An address in {@code cluster.toml} that the cluster has
      * never agreed on is a local one, such as that of a tunnel or of a cluster that has moved as a whole. It overrides
      * the agreed one, unless the member was moved and the file was not edited since.
      */
-    ClusterMember located(ClusterMember member, EpochHistory history) {
+    private ClusterMember inClusterFile(ClusterMember member, EpochHistory history) {
         NodeEntry local = entry(file, member.node()).orElse(null);
         if (local == null) {
             return member;
@@ -103,6 +140,7 @@ final class EpochFiles {
         List<ClusterMember> agreed = LongStream.rangeClosed(1, history.epoch())
                 .boxed()
                 .flatMap(epoch -> history.roster(epoch).member(member.node()).stream())
+                .filter(each -> !Succession.awaitsSuccessor(each))
                 .map(each -> member.at(each.host(), each.peerPort(), each.clientPort()))
                 .distinct()
                 .toList();
@@ -111,7 +149,7 @@ final class EpochFiles {
     }
 
     /** Whether the address of {@code node} in {@code cluster.toml} was edited after the first change. */
-    boolean edited(int node) {
+    private boolean edited(int node) {
         return !entry(first(), node).equals(entry(file, node));
     }
 

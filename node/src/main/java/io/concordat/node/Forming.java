@@ -101,7 +101,15 @@ final class Forming implements AutoCloseable {
         Duration pause = FIRST_PAUSE;
         while (!progress.isStopped()) {
             FormingRules.Decision decision = round();
-            if (decision instanceof FormingRules.Form form) {
+            // In this order: a join removes its mark after it has stored the directory.
+            boolean joins = JoinAttempt.hasBegunIn(directory.home());
+            if (FormingDirectory.isStored(directory.home())) {
+                progress.reaches(plan.self().name() + " has joined with a token", "it starts");
+                return true;
+            } else if (joins) {
+                progress.waitsFor("`concordat join` has begun in its directory. Repeat it if it was interrupted");
+                progress.pause(LONGEST_PAUSE);
+            } else if (decision instanceof FormingRules.Form form) {
                 form(form.founders());
                 return true;
             } else if (decision instanceof FormingRules.Adopt adopt) {
@@ -111,12 +119,21 @@ final class Forming implements AutoCloseable {
                 progress.pause(LONGEST_PAUSE);
             } else if (decision instanceof FormingRules.Wait wait
                     && !wait.reasons().isEmpty()) {
-                progress.waitsFor(String.join("; ", wait.reasons()));
+                progress.waitsFor(withAdvice(String.join("; ", wait.reasons())));
                 progress.pause(pause);
                 pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.plus(FIRST_PAUSE) : pause;
             }
         }
         return false;
+    }
+
+    private String withAdvice(String reasons) {
+        return reasons.contains(SecretHolder.REVOKED)
+                ? reasons + ". An administrator admits this node with `concordat member replace "
+                        + plan.self().name()
+                        + "`, or a further member with `concordat member add`. Then run `concordat join TOKEN "
+                        + directory.home() + "` here"
+                : reasons;
     }
 
     private FormingRules.Decision round() {
@@ -161,7 +178,7 @@ final class Forming implements AutoCloseable {
         Answer.Formed cluster = found;
         if (own(cluster).isEmpty()) {
             try {
-                cluster = joining.join(found);
+                cluster = joining.join(found, directory.home());
             } catch (ClientException e) {
                 progress.waitsFor("it cannot join cluster " + found.first().id().toHex() + ": " + e.getMessage());
                 return false;

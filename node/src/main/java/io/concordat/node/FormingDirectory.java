@@ -76,7 +76,8 @@ final class FormingDirectory implements AutoCloseable {
                 Ed25519Key.generate(new SecureRandom()).write(partial);
                 Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             }
-            for (String name : UNFINISHED) {
+            // The cluster may have enrolled the keys of an interrupted join.
+            for (String name : JoinAttempt.hasBegunIn(home) ? List.<String>of() : UNFINISHED) {
                 Files.deleteIfExists(home.resolve(name));
             }
             DurableFiles.sync(home);
@@ -87,11 +88,26 @@ final class FormingDirectory implements AutoCloseable {
         }
     }
 
+    /** Whether a node has waited for a cluster in {@code home}, and has stored none. */
+    static boolean onlyWaits(Path home) throws IOException {
+        return Files.exists(home.resolve(KEY)) && filesOfANode(home, false).isEmpty();
+    }
+
     private static void requireUnused(Path home) throws IOException {
         if (Files.notExists(home)) {
             return;
         }
-        boolean begun = Files.exists(home.resolve(KEY));
+        List<String> foreign = filesOfANode(home, Files.exists(home.resolve(KEY)));
+        if (!foreign.isEmpty()) {
+            throw new ConfigRefused(
+                    ErrorCode.STORAGE_FAILED,
+                    home + " holds " + foreign + " but no " + NodeFile.NAME + "; nothing was touched",
+                    "the whole directory of a node, or an empty one");
+        }
+    }
+
+    /** @param begun whether to leave out what an interrupted {@link #store} leaves behind */
+    private static List<String> filesOfANode(Path home, boolean begun) throws IOException {
         List<String> foreign = new ArrayList<>();
         for (Path entry : Volume.list(home)) {
             String name = String.valueOf(entry.getFileName());
@@ -103,12 +119,7 @@ final class FormingDirectory implements AutoCloseable {
                 foreign.add(name);
             }
         }
-        if (!foreign.isEmpty()) {
-            throw new ConfigRefused(
-                    ErrorCode.STORAGE_FAILED,
-                    home + " holds " + foreign + " but no " + NodeFile.NAME + "; nothing was touched",
-                    "the whole directory of a node, or an empty one");
-        }
+        return foreign;
     }
 
     private static boolean isLeftByForming(String name, boolean begun) {
@@ -128,6 +139,10 @@ final class FormingDirectory implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    Path home() {
+        return home;
     }
 
     Ed25519Key key() {

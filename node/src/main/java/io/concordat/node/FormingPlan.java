@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
@@ -105,11 +106,6 @@ record FormingPlan(
         return self;
     }
 
-    /** The name under which the key of the program at {@code member} is enrolled. */
-    static String programOf(String member) {
-        return "member-" + member;
-    }
-
     /** For {@code node.toml}. The other keys of the node are given again at each start. */
     Settings stored() {
         SortedMap<String, String> stored = new TreeMap<>(own);
@@ -127,7 +123,7 @@ record FormingPlan(
                             + " administrator, and add members until it outvotes the others",
                     "`concordat init --protocol " + protocol
                             + "`; or form it with raft, add an administrator (`concordat"
-                            + " client add --role admin`) and with that key `concordat config set protocol pbft`");
+                            + " client add --role admin --out DIR`) and with that key `concordat config set protocol pbft`");
         }
         if (!Settings.of(agreed).flag("tls", true)) {
             throw ConfigRefused.usage(
@@ -168,7 +164,7 @@ record FormingPlan(
             Answer.Empty keys = answers.get(nodes.size());
             nodes.add(ClusterFile.entry(member(founder, nodes.size() + 1, keys.key())));
             names.put(keys.key(), founder.name());
-            names.put(keys.programKey(), programOf(founder.name()));
+            names.put(keys.programKey(), MemberKeys.nameFor(founder.name()));
         }
         List<Bytes> programs = answers.stream().map(Answer.Empty::programKey).toList();
         return new ClusterFile(id, PROTOCOL, nodes, programs, List.of(admin), draft.groups(), draft.settings())

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * /status}; and the {@link StatusPage}.
  */
 final class HttpPort implements AutoCloseable {
-    private static final int AFTER_PEER_PORT = 2;
+    static final int AFTER_PEER_PORT = 2;
 
     private final StatusPage statusPage;
     private final HttpListener server;

@@ -2,9 +2,11 @@ package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
-import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.Roster;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Succession;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberAddress;
 import io.concordat.error.ErrorCode;
@@ -36,15 +38,27 @@ public final class Invitations {
 
     /**
      * Adds a learner at {@code address}, and returns the token with which a machine becomes that learner. It replaces
-     * an unused token for this address. Throws {@link ClientException}.
+     * an unused token for this address. At the address of a voter that does not answer, the learner is its successor:
+     * its promotion removes that voter. Throws {@link ClientException}.
      *
      * @param valid from one second to 30 days
      * @param promote whether the node makes itself a voter when it has caught up
      */
     public static JoinToken invite(ConcordatAdmin admin, MemberAddress address, Duration valid, boolean promote) {
+        return invite(admin, address, "", valid, promote);
+    }
+
+    /**
+     * As above, for a member with a name. The name of a voter that does not answer also makes the learner its successor.
+     *
+     * @param name up to 64 letters, digits, . _ -, and no number; or empty
+     */
+    public static JoinToken invite(
+            ConcordatAdmin admin, MemberAddress address, String name, Duration valid, boolean promote) {
         if (valid.toSeconds() < 1 || valid.compareTo(LONGEST) > 0) {
             throw new ClientException(ErrorCode.USAGE, "a token is valid for one second to 30 days");
         }
+        Vacancy vacancy = Vacancy.find(admin, address, name);
         SecureRandom random = new SecureRandom();
         Ed25519Key key = Ed25519Key.generate(random);
         // Its private half is dropped, so the token itself is never the identity of a node.
@@ -54,12 +68,13 @@ public final class Invitations {
             if (Invitation.of(next, key.publicKey()).isPresent()) {
                 return next;
             }
-            ClusterMember added = new ClusterMember(
-                    number(next, address), vacant, false, address.host(), address.peerPort(), address.clientPort(), "");
+            int node = vacancy.number(next);
             List<EnrolledClient> clients = new ArrayList<>(next.clients());
-            clients.removeIf(client -> awaited(client) == added.node());
-            clients.add(new Invitation(added.node(), expires, promote).enrolled(key.publicKey()));
-            return next.withMember(added).withClients(clients);
+            clients.removeIf(client -> Invitation.of(client)
+                    .filter(earlier -> earlier.node() == node)
+                    .isPresent());
+            clients.add(new Invitation(node, expires, promote).enrolled(key.publicKey()));
+            return vacancy.filled(next, vacant).withClients(clients);
         });
         // Between two updates of the history there is no configuration.
         admin.configuration();
@@ -70,22 +85,28 @@ public final class Invitations {
         }
     }
 
-    /** That of the learner at {@code address} which has not joined yet, else a new one. */
-    private static int number(Configuration next, MemberAddress address) {
-        return next.clients().stream()
-                .flatMap(client -> next.roster().member(awaited(client)).stream())
-                .filter(member -> member.host().equals(address.host()) && member.peerPort() == address.peerPort())
-                .map(ClusterMember::node)
-                .findFirst()
-                .orElse(next.lastNode() + 1);
-    }
-
-    /** The node that may join with this key, or 0. */
-    private static int awaited(EnrolledClient client) {
-        return Invitation.of(client)
-                .filter(invitation -> !invitation.hasJoined())
-                .map(Invitation::node)
-                .orElse(0);
+    /**
+     * Returns the token with which a machine replaces the lost voter {@code node} at its address. When the new node has
+     * caught up, it takes the place and the name of that voter. Removing the learner undoes the call. Throws {@link
+     * ClientException}, also if {@code node} answers.
+     */
+    public static JoinToken replace(ConcordatAdmin admin, int node, Duration valid) {
+        Roster roster = admin.configuration().roster();
+        ClusterMember lost = roster.member(node)
+                .map(member -> Succession.atHome(member, admin.history()))
+                .orElseThrow(() -> new ClientException(
+                        ErrorCode.NO_SUCH_NODE,
+                        "node " + node + " is none of "
+                                + roster.members().stream()
+                                        .map(MemberNames::shown)
+                                        .toList()));
+        if (!lost.voter()) {
+            throw new ClientException(
+                    ErrorCode.USAGE,
+                    "node " + MemberNames.shown(lost) + " is a learner; use `concordat member remove " + node
+                            + "`, and add another one");
+        }
+        return invite(admin, new MemberAddress(lost.host(), lost.peerPort(), lost.clientPort()), valid, true);
     }
 
     /**
@@ -93,7 +114,7 @@ public final class Invitations {
      * a crash or a TIMEOUT, call it again with the same token and directory. Throws {@link ClientException}:
      * WRONG_IDENTITY for a token that is used, withdrawn or expired, USAGE for a wrong directory or setting.
      *
-     * @param directory new or empty
+     * @param directory new, empty, or that of a node that waits for a cluster; such a node then starts by itself
      * @param settings keys of {@code node.toml}
      * @return the learner
      */

@@ -8,6 +8,7 @@ import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
@@ -58,6 +59,7 @@ final class JoinAttempt {
     ClusterMember run(Map<String, String> settings) throws IOException {
         try {
             Settings own = checked(settings);
+            AddressOverrides.read(directory);
             boolean existed = Files.exists(directory);
             boolean resumed = begin();
             NewMember member = keys(own);
@@ -70,8 +72,10 @@ final class JoinAttempt {
                 }
                 throw e;
             }
-            ClusterInit.join(directory, token.first, history, member);
-            Files.delete(directory.resolve(BEGUN));
+            if (Files.notExists(directory.resolve(NodeFile.NAME)) || !resumed) {
+                ClusterInit.join(directory, token.first, history, member);
+            }
+            Files.deleteIfExists(directory.resolve(BEGUN));
             return history.roster().member(node).orElseThrow();
         } catch (ConfigRefused e) {
             throw new ClientException(
@@ -92,15 +96,27 @@ final class JoinAttempt {
     private boolean begin() throws IOException {
         Path mark = directory.resolve(BEGUN);
         String whose = token.cluster().toHex() + " " + node + "\n";
-        if (Files.isRegularFile(mark) && Files.notExists(directory.resolve(NodeFile.NAME))) {
-            if (Files.size(mark) == 0) {
+        if (Files.isRegularFile(mark)) {
+            if (Files.size(mark) == 0 && Files.notExists(directory.resolve(NodeFile.NAME))) {
                 Files.writeString(mark, whose);
             }
             if (Files.size(mark) == whose.length() && Files.readString(mark).equals(whose)) {
                 return true;
             }
         }
-        if (Files.exists(directory) && !(Files.isDirectory(directory) && isEmpty())) {
+        if (Files.exists(directory.resolve(NodeFile.NAME))) {
+            throw ConfigRefused.usage(
+                    directory + " is not empty: it is the directory of a node; nothing was touched",
+                    "`concordat node " + directory + "` to start that node, or an empty directory for a new one");
+        }
+        if (hasBegunIn(directory)) {
+            throw ConfigRefused.usage(
+                    directory
+                            + " is not empty: a join with the token of another node has begun there; nothing was touched",
+                    "that token again, or an emptied directory if that node was removed");
+        }
+        if (Files.exists(directory)
+                && !(Files.isDirectory(directory) && (isEmpty() || FormingDirectory.onlyWaits(directory)))) {
             throw ConfigRefused.usage(directory + " is not empty; nothing was touched", "a new or empty directory");
         }
         DurableFiles.createDirectories(directory);
@@ -110,12 +126,18 @@ final class JoinAttempt {
         return false;
     }
 
-    /** A volume may be mounted for the data. */
+    /** Whether an attempt is under way in {@code directory}, or was interrupted. */
+    static boolean hasBegunIn(Path directory) {
+        return directory.resolve(BEGUN).toFile().length() > 0;
+    }
+
+    /** A volume may be mounted for the data, and the members may have addresses that the token does not know. */
     private boolean isEmpty() throws IOException {
         for (Path entry : Volume.list(directory)) {
-            if (!entry.endsWith(NodeFile.DATA)
-                    || !Files.isDirectory(entry)
-                    || !Volume.list(entry).isEmpty()) {
+            boolean volume = entry.endsWith(NodeFile.DATA)
+                    && Files.isDirectory(entry)
+                    && Volume.list(entry).isEmpty();
+            if (!volume && !entry.endsWith(AddressOverrides.NAME)) {
                 return false;
             }
         }
@@ -231,6 +253,6 @@ final class JoinAttempt {
     }
 
     private ConcordatAdmin connect(ClientFile identity) {
-        return ConcordatAdmin.open(token.first, token.history, identity, timeout);
+        return ConcordatAdmin.open(directory, token.first, token.history, identity, timeout);
     }
 }

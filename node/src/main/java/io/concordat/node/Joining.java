@@ -3,6 +3,10 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.MemberKeys;
+import io.concordat.change.internal.Succession;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberProgress;
 import io.concordat.config.Settings;
@@ -14,6 +18,7 @@ import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.internal.forming.Answer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -47,12 +52,12 @@ final class Joining {
      * Returns the cluster with this node in it. After a {@link ClientException} the call may be repeated. Throws {@link
      * ConfigRefused}, before anything is changed, if this node could not run the cluster's configuration.
      */
-    Answer.Formed join(Answer.Formed cluster) {
+    Answer.Formed join(Answer.Formed cluster, Path home) {
         ClientFile identity =
                 new ClientFile(plan.secret().administrator(cluster.first().id()), true);
-        try (ConcordatAdmin admin = ConcordatAdmin.open(cluster.first(), cluster.history(), identity, TIMEOUT)) {
+        try (ConcordatAdmin admin = ConcordatAdmin.open(home, cluster.first(), cluster.history(), identity, TIMEOUT)) {
             requireAble(progress.resultOf(admin.changes().configuration(TIMEOUT)));
-            int replaced = predecessor(progress.resultOf(admin.changes().members(TIMEOUT)));
+            int replaced = predecessor(progress.resultOf(admin.changes().members(TIMEOUT)), admin.history());
             progress.resultOf(admin.changes().change(next -> withThisNode(next, replaced), TIMEOUT));
             if (admin.history().configuration() == null) {
                 throw new ClientException(ErrorCode.NOT_READY, "the cluster is changing");
@@ -69,7 +74,7 @@ final class Joining {
     }
 
     /** The number of the member that this node replaces, or 0. */
-    private int predecessor(List<MemberProgress> members) {
+    private int predecessor(List<MemberProgress> members, EpochHistory history) {
         MemberProgress found = members.stream()
                 .filter(each -> isNamesake(each.member()))
                 .findFirst()
@@ -77,7 +82,7 @@ final class Joining {
         if (found == null) {
             return 0;
         }
-        ClusterMember member = found.member();
+        ClusterMember member = Succession.atHome(found.member(), history);
         HostAddress address = new HostAddress(member.host(), member.peerPort());
         String who = "node " + member.node() + " at " + address + " is also called " + member.name();
         if (found.reachable()) {
@@ -106,12 +111,24 @@ final class Joining {
         if (members.stream().anyMatch(member -> isNamesake(member) && member.node() != replaced)) {
             throw new ClientException(ErrorCode.NOT_READY, "another node has just joined under this name");
         }
+        // A token for the same place ends here, or two members would have one address.
+        int invited = next.roster()
+                .member(replaced)
+                .flatMap(lost -> Succession.successor(next.roster(), lost))
+                .map(ClusterMember::node)
+                .orElse(0);
+        if (invited != 0 && !Invitation.isOpen(next, invited)) {
+            throw new ClientException(
+                    ErrorCode.NOT_READY,
+                    "node " + invited + " has joined to replace node " + replaced + ". Start it, or remove it");
+        }
         EnrolledClient program =
-                new EnrolledClient(FormingPlan.programOf(plan.self().name()), own.programKey(), false);
+                new EnrolledClient(MemberKeys.nameFor(plan.self().name()), own.programKey(), false);
         Stream<EnrolledClient> others =
                 next.clients().stream().filter(client -> !client.name().equals(program.name()));
         return next.withMember(FormingPlan.member(plan.self(), next.lastNode() + 1, own.key()))
                 .withoutMember(replaced)
+                .withoutMember(invited)
                 .withClients(Stream.concat(others, Stream.of(program)).toList());
     }
 }

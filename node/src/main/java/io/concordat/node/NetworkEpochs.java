@@ -6,6 +6,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Succession;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
@@ -29,6 +30,9 @@ final class NetworkEpochs extends NodeEpochs {
     private final UnaryOperator<HostSetup> customizer;
     private @Nullable HostSetup customized;
 
+    /** This node at the address on which its ports are open. After a move that may not be {@link #self}. */
+    volatile ClusterMember listening;
+
     NetworkEpochs(
             NodeParts parts,
             Configuration first,
@@ -45,11 +49,13 @@ final class NetworkEpochs extends NodeEpochs {
         this.fronts = new ServiceFronts(directory.home(), parts.own());
         this.data = data;
         this.customizer = customizer;
+        this.listening = directory.self(known());
         parts.keys().all().forEach(transport::identity);
+        directory.epochs().warnOfOverrides();
         follow(known());
     }
 
-    /** This node at the address on which it listens. */
+    /** This node at the address on which it is to listen. */
     ClusterMember self() {
         return directory.self(known());
     }
@@ -114,6 +120,15 @@ final class NetworkEpochs extends NodeEpochs {
             HeapBudget.check(
                     next.settings(), next.groups().size(), directory.own().heapBytes());
             fronts.check(next);
+            tryAddress(next.roster().member(parts.self()).orElseThrow());
+        }
+    }
+
+    private void tryAddress(ClusterMember next) throws StartRefused {
+        ClusterMember agreed = newest().roster().member(parts.self()).orElse(next);
+        if (!Succession.awaitsSuccessor(next)
+                && !agreed.equals(agreed.at(next.host(), next.peerPort(), next.clientPort()))) {
+            new AddressTrial(listening, parts.own()).require(next);
         }
     }
 
@@ -142,7 +157,7 @@ final class NetworkEpochs extends NodeEpochs {
 
     private void follow(EpochHistory history) {
         for (ClusterMember member : history.roster().members()) {
-            if (directory.epochs().edited(member.node())) {
+            if (directory.epochs().isOverridden(member)) {
                 ClusterMember at = directory.epochs().located(member, history);
                 transport.locate(at.node(), InetSocketAddress.createUnresolved(at.host(), at.peerPort()));
             }

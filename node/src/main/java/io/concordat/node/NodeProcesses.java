@@ -77,6 +77,11 @@ public final class NodeProcesses {
         return !Files.notExists(NodeHomes.shared(directory).resolve(ClusterFile.NAME));
     }
 
+    /** Whether a process holds the directory of one node, also if it still waits for its cluster. */
+    public static boolean isInUse(Path home) {
+        return DirectoryHolder.pid(home).isPresent();
+    }
+
     /** Where {@link #cluster} and the identity of a client are. */
     public Path clientDirectory() {
         return homes.shared();
@@ -128,7 +133,7 @@ public final class NodeProcesses {
 
     /** Whether any process holds the node's data, also one in a container that {@link #process} cannot see. */
     public boolean inUse(int node) {
-        return DirectoryHolder.pid(home(node)).isPresent();
+        return isInUse(home(node));
     }
 
     /** Starts every member that does not run, waits until each says it is ready. Returns those it started. */

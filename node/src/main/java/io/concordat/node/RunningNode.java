@@ -6,6 +6,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
@@ -52,19 +53,17 @@ public final class RunningNode extends HostedNode {
     /** Held while ports are opened and closed. */
     private final Object ports = new Object();
 
-    private volatile ClusterMember listening;
     private @Nullable HttpPort http;
     private @Nullable SelfPromotion promotion;
     private ClusterConnection.@Nullable Groups clients;
     private long clientsEpoch;
     private volatile boolean closed;
 
-    private RunningNode(NetworkEpochs epochs, ClusterMember listening, @Nullable SecretHolder secret)
-            throws StartRefused {
+    private RunningNode(NetworkEpochs epochs, @Nullable SecretHolder secret) throws StartRefused {
         super(epochs, true);
         this.epochs = epochs;
         this.directory = epochs.directory;
-        this.listening = listening;
+
         this.secret = secret;
         this.shutdown = new NodeShutdown(epochs.parts.runtime());
     }
@@ -96,6 +95,23 @@ public final class RunningNode extends HostedNode {
             UnaryOperator<HostSetup> customizer)
             throws StartRefused {
         NodeDirectory directory = NodeDirectory.read(home, own);
+        try {
+            return start(directory, machines, failed, customizer);
+        } catch (StartRefused e) {
+            if (e.getCause() instanceof BindException && MissedMove.learn(directory)) {
+                return start(NodeDirectory.read(home, own), machines, failed, customizer);
+            }
+            throw e;
+        }
+    }
+
+    private static RunningNode start(
+            NodeDirectory directory,
+            SortedMap<String, Supplier<StateMachine>> machines,
+            Consumer<String> failed,
+            UnaryOperator<HostSetup> customizer)
+            throws StartRefused {
+        NodeFile own = directory.own();
         MachineCatalog catalog;
         NodeKeys keys;
         try {
@@ -128,7 +144,7 @@ public final class RunningNode extends HostedNode {
             epochs = new NetworkEpochs(parts, first, directory, data, customizer);
             epochs.begin();
             SecretHolder secret = SecretHolder.of(epochs);
-            node = new RunningNode(epochs, epochs.self(), secret);
+            node = new RunningNode(epochs, secret);
         } catch (IOException | StartRefused | RuntimeException e) {
             release(epochs, transport, disk, runtime);
             if (e.getCause() instanceof BindException port) {
@@ -196,20 +212,21 @@ public final class RunningNode extends HostedNode {
 
     private void followAddress() throws StartRefused {
         ClusterMember now = epochs.self();
-        if (listening.at(now.host(), now.peerPort(), now.clientPort()).equals(listening)) {
+        if (epochs.listening.at(now.host(), now.peerPort(), now.clientPort()).equals(epochs.listening)) {
             return;
         }
         try {
             epochs.transport.listen(directory.listenOn(now, now.peerPort()), directory.listenOn(now, now.clientPort()));
         } catch (UncheckedIOException e) {
             LOG.warn(
-                    "Node {} was moved to {}, and cannot listen there: {}. Stop it, and start it on that host.",
-                    id(),
+                    "Node {} was moved to {}, and cannot listen there. Stop it, and start it on that host. If the move was"
+                            + " a mistake: {}",
+                    MemberNames.shown(now),
                     now.host(),
                     FileErrors.describe(e));
             return;
         }
-        listening = now;
+        epochs.listening = now;
         epochs.fronts.stopAll();
         NodeShutdown.closeEach(http);
         http = null;
@@ -288,7 +305,7 @@ public final class RunningNode extends HostedNode {
 
     /** This node, with the address on which it listens. */
     public NodeEntry entry() {
-        return ClusterFile.entry(listening.withKey(epochs.self().key()));
+        return ClusterFile.entry(epochs.listening.withKey(epochs.self().key()));
     }
 
     Path data() {
@@ -309,6 +326,7 @@ public final class RunningNode extends HostedNode {
         if (clients == null) {
             Settings own = directory.own().settings();
             clients = new ClusterConnection.Groups(
+                    directory.home(),
                     directory.epochs().file(),
                     ClientFile.read(directory.home().resolve(ClientFile.NAME)),
                     ConfigKeys.duration(own, "client.session"),

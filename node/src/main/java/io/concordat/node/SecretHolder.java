@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * secret. If it has joined by itself, it becomes a voter when it has caught up.
  */
 final class SecretHolder implements AutoCloseable {
+    static final String REVOKED = "the cluster has revoked this secret, or was not formed with it";
+
     private static final Logger LOG = LoggerFactory.getLogger(SecretHolder.class);
     private static final Duration ATTEMPT = Duration.ofSeconds(15);
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -74,13 +76,14 @@ final class SecretHolder implements AutoCloseable {
         Answer.Formed cluster = new Answer.Formed(first, history);
         return cluster.clients().stream().anyMatch(client -> client.key().equals(administrator.publicKey()))
                 ? cluster
-                : new Answer.None("the cluster has revoked this secret, or was not formed with it", true);
+                : new Answer.None(REVOKED, true);
     }
 
     /** Continues a join in the background, also after a restart. */
     void finishJoining() {
         Path marker = epochs.directory.home().resolve(FormingDirectory.JOINING);
-        if (Files.exists(marker)) {
+        // `concordat join` writes a marker with content, and its token decides about the promotion.
+        if (Files.exists(marker) && marker.toFile().length() == 0) {
             threads.create("concordat-joining", () -> promote(marker)).start();
         }
     }
@@ -88,7 +91,8 @@ final class SecretHolder implements AutoCloseable {
     private void promote(Path marker) {
         int node = epochs.self().node();
         ClientFile identity = new ClientFile(administrator, true);
-        try (ConcordatAdmin admin = ConcordatAdmin.open(first, epochs.known(), identity, ATTEMPT)) {
+        try (ConcordatAdmin admin =
+                ConcordatAdmin.open(epochs.directory.home(), first, epochs.known(), identity, ATTEMPT)) {
             while (isLearner(node) && !progress.isStopped()) {
                 try {
                     progress.resultOf(admin.changes().promote(node, ATTEMPT));

@@ -4,6 +4,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.client.ClientException;
+import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
@@ -44,7 +45,7 @@ final class SelfPromotion implements AutoCloseable {
         try {
             ClientFile identity = ClientFile.read(home.resolve(ClientFile.NAME));
             SelfPromotion promotion =
-                    new SelfPromotion(ConcordatAdmin.open(first, history, identity, ATTEMPT), identity, right);
+                    new SelfPromotion(ConcordatAdmin.open(home, first, history, identity, ATTEMPT), identity, right);
             promotion.thread.start();
             return promotion;
         } catch (ConfigRefused e) {
@@ -66,7 +67,15 @@ final class SelfPromotion implements AutoCloseable {
                         return;
                     }
                     if (!said.equals(e.code().name()) && !Thread.currentThread().isInterrupted()) {
-                        LOG.info("Node {} is no voter yet, and tries again: {}", invitation.node(), e.getMessage());
+                        // Members of release 0.3 do not let a successor remove its predecessor.
+                        LOG.info(
+                                "Node {} is no voter yet, and tries again: {}{}",
+                                invitation.node(),
+                                e.getMessage(),
+                                e.code() == ErrorCode.WRONG_IDENTITY
+                                        ? ". An administrator can run `concordat member promote " + invitation.node()
+                                                + "`"
+                                        : "");
                     }
                     said = e.code().name();
                     TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

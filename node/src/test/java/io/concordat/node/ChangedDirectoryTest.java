@@ -10,9 +10,11 @@ import io.concordat.change.Configuration;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberAddress;
 import io.concordat.error.StartRefused;
+import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.net.Ed25519Key;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.storage.DurableFiles;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -134,6 +136,47 @@ class ChangedDirectoryTest {
         // Clients must find the node that was moved before, too.
         cluster.running.get(1).transferLeadership("main", 2).join();
         assertThat(add(cluster.running.get(1))).isEqualTo(2);
+    }
+
+    @Test
+    void anOverrideReachesAJoinedMemberAtAnAddressThatWasAgreedBefore() throws Exception {
+        start(1, Map.of());
+        cluster.admin.promote(cluster.join());
+        cluster.admin.move(2, cluster.address(3));
+        cluster.stop(1);
+        cluster.stop(2);
+        String override = "1 = '127.0.0.1:" + cluster.address(4).peerPort() + "'\n2 = '127.0.0.1:"
+                + cluster.address(2).peerPort() + "'\n";
+        for (Path each : List.of(directory, cluster.home(1), cluster.home(2))) {
+            Files.writeString(each.resolve(AddressOverrides.NAME), override);
+        }
+        cluster.startAll();
+        assertThat(add(cluster.start(2))).isEqualTo(1);
+
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve("admin.toml"))) {
+            assertThat(admin.move(2, cluster.address(2))
+                            .roster()
+                            .member(2)
+                            .orElseThrow()
+                            .peerPort())
+                    .isEqualTo(((RunningNode) cluster.running.get(2)).entry().peerPort());
+        }
+    }
+
+    @Test
+    void aNodeThatCannotListenAsksWhetherItWasMoved() throws Exception {
+        start(1, Map.of());
+        int learner = cluster.join();
+        cluster.stop(learner);
+        try (ServerSocket taken = new ServerSocket(cluster.address(learner).peerPort())) {
+            int port = taken.getLocalPort();
+            assertThatThrownBy(() -> cluster.admin.move(1, new MemberAddress("localhost", port, port + 5)))
+                    .hasMessageContaining("cannot listen on localhost:" + port);
+            cluster.admin.move(learner, cluster.address(3));
+
+            assertThat(((RunningNode) cluster.start(learner)).entry().peerPort())
+                    .isEqualTo(cluster.address(3).peerPort());
+        }
     }
 
     @Test

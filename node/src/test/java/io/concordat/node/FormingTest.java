@@ -146,6 +146,30 @@ class FormingTest {
                 .allMatch(node -> node.configuration().roster().byzantine()));
         assertThatThrownBy(() -> ConcordatClient.connectToPeers(peers, secret, TIMEOUT))
                 .hasMessageContaining("has revoked this secret");
+
+        try (ConcordatAdmin admin = ConcordatAdmin.connect(operator, home.resolve("b/cluster.toml"), TIMEOUT)) {
+            replaceWithoutTheSecret(admin, "c");
+        }
+    }
+
+    /** The four voters of PBFT allow no removal, and the successor has the address of the lost member. */
+    private void replaceWithoutTheSecret(ConcordatAdmin admin, String name) throws Exception {
+        int lost = members.get(name).id();
+        members.get(name).close();
+        DurableFiles.deleteTree(home.resolve(name));
+        start(name, member(name));
+        waitsFor(name, "concordat member replace " + name);
+
+        Invitations.join(Invitations.replace(admin, lost, TIMEOUT), home.resolve(name), Map.of(), TIMEOUT);
+        eventually(
+                "the successor votes",
+                () -> admin.configuration().roster().member(lost).isEmpty());
+        assertThat(admin.configuration().roster().voters())
+                .extracting(ClusterMember::name)
+                .containsExactlyInAnyOrder("a", "b", "c", "d");
+        assertThat(admin.clients()).extracting(EnrolledClient::name).doesNotContain("member-" + name);
+        assertThat(submit(name)).isEqualTo("7");
+        assertThat(home.resolve(name).resolve("forming.key")).doesNotExist();
     }
 
     @Test

@@ -203,6 +203,18 @@ final class TomlFile {
         return found;
     }
 
+    /** All keys, dotted, of a table that holds only texts. */
+    SortedMap<String, String> texts() {
+        SortedMap<String, String> found = new TreeMap<>();
+        for (Map.Entry<String, Object> entry : table.dottedEntrySet()) {
+            if (!(entry.getValue() instanceof String text)) {
+                throw refused(entry.getKey(), "a text in quotes");
+            }
+            found.put(entry.getKey().replace("\"", ""), text);
+        }
+        return found;
+    }
+
     private String setting(String key, Object value) {
         if (!(value instanceof TomlArray array)) {
             return value.toString();

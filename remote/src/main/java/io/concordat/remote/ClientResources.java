@@ -2,6 +2,7 @@ package io.concordat.remote;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
@@ -12,6 +13,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
@@ -55,6 +57,7 @@ final class ClientResources {
     private final ClientThreads threads;
     private final KnownEpochs epochs;
     private final @Nullable Path directory;
+    private final AddressOverrides overrides;
     private final Map<String, ProtocolFactory> protocols = new ConcurrentHashMap<>();
     private final Object saving = new Object();
     /** Guarded by {@link #saving}. */
@@ -66,6 +69,7 @@ final class ClientResources {
     ClientResources(KnownCluster known, ClientFile identity, int ioThreads) {
         this.cluster = known.first();
         this.directory = known.directory();
+        this.overrides = known.addresses();
         this.saved = known.history();
         this.epochs = new KnownEpochs(saved, new Ed25519Verifier(), next -> ConfigKeys.limits(next.settings()));
         this.identity = identity;
@@ -96,6 +100,12 @@ final class ClientResources {
     }
 
     private void follow(EpochHistory history) {
+        for (ClusterMember member : history.roster().members()) {
+            overrides
+                    .of(member)
+                    .ifPresent(at ->
+                            dialer.locate(at.node(), InetSocketAddress.createUnresolved(at.host(), at.clientPort())));
+        }
         Configuration configuration = history.configuration();
         if (configuration == null) {
             dialer.follow(history);
@@ -176,7 +186,8 @@ final class ClientResources {
         String key = identity.key().publicKey().toHex()
                 + identity.admin()
                 + cluster.first().write()
-                + cluster.directory();
+                + cluster.directory()
+                + cluster.addresses();
         synchronized (SHARED) {
             ClientResources known = SHARED.get(key);
             if (known != null) {

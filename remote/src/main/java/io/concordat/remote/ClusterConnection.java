@@ -115,6 +115,11 @@ public final class ClusterConnection implements AutoCloseable {
             this(KnownCluster.of(cluster), identity, session, timeout);
         }
 
+        /** For a node: with the file {@code addresses.toml} of its directory {@code home}. */
+        public Groups(Path home, ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
+            this(KnownCluster.addressedBy(home, cluster, cluster.history()), identity, session, timeout);
+        }
+
         Groups(KnownCluster cluster, ClientFile identity, Duration session, Duration timeout) {
             this.cluster = cluster;
             this.identity = identity;
@@ -128,7 +133,7 @@ public final class ClusterConnection implements AutoCloseable {
             if (resources != null) {
                 resources.learn(history.whole());
             } else if (history.epoch() >= cluster.history().epoch()) {
-                cluster = new KnownCluster(cluster.first(), history, cluster.directory());
+                cluster = new KnownCluster(cluster.first(), history, cluster.directory(), cluster.addresses());
             }
         }
 

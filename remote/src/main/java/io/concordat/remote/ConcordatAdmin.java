@@ -8,6 +8,8 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberKeys;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterChanges;
@@ -115,6 +117,13 @@ public final class ConcordatAdmin implements AutoCloseable {
         return of(new KnownCluster(first, history, null), identity, timeout);
     }
 
+    /** As above, with the file {@code addresses.toml} of {@code directory}. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public static ConcordatAdmin open(
+            Path directory, ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
+        return of(KnownCluster.addressedBy(directory, first, history), identity, timeout);
+    }
+
     /** The same connection with another timeout for each call. */
     public ConcordatAdmin within(Duration limit) {
         return new ConcordatAdmin(connected, changes, limit);
@@ -123,6 +132,11 @@ public final class ConcordatAdmin implements AutoCloseable {
     /** The same connection. {@code listener} is called, on another thread, while a change waits for a member. */
     public ConcordatAdmin onProgress(Consumer<MemberProgress> listener) {
         return new ConcordatAdmin(connected, changes.onProgress(listener), timeout);
+    }
+
+    /** The same connection, as {@link ClusterChanges#withClientKeysOfNodes}. */
+    public ConcordatAdmin withClientKeysOfNodes(Map<Integer, Bytes> keys) {
+        return new ConcordatAdmin(connected, changes.withClientKeysOfNodes(keys), timeout);
     }
 
     /** The same changes as futures. */
@@ -208,7 +222,10 @@ public final class ConcordatAdmin implements AutoCloseable {
         return await(changes.revokeClient(publicKey, timeout));
     }
 
-    /** By its name or its key in hex. A text that matches no client is refused, because it may be a typing error. */
+    /**
+     * By its name or its key in hex. A text that matches no client is refused, because it may be a typing error. The key
+     * of a member may have been revoked with that member; then nothing is changed.
+     */
     public Configuration revokeClient(String nameOrKey) {
         List<EnrolledClient> all = clients();
         for (EnrolledClient client : all) {
@@ -217,12 +234,24 @@ public final class ConcordatAdmin implements AutoCloseable {
                 return revokeClient(client.key());
             }
         }
+        if (wasOfAMember(nameOrKey)) {
+            return configuration();
+        }
         List<String> names = all.stream()
                 .map(EnrolledClient::name)
                 .filter(name -> !name.isEmpty())
                 .toList();
         throw new ClientException(
                 ErrorCode.USAGE, "no enrolled client has the name or key '" + nameOrKey + "'; the names are " + names);
+    }
+
+    private boolean wasOfAMember(String nameOrKey) {
+        return first().clients().stream().anyMatch(key -> key.toHex().equals(nameOrKey.toLowerCase(Locale.ROOT)))
+                || MemberNames.newest(
+                                history(),
+                                member -> !member.name().isEmpty()
+                                        && MemberKeys.nameFor(member.name()).equals(nameOrKey))
+                        .isPresent();
     }
 
     /** Changes an agreed key, also {@code protocol}, {@code services} and {@code groups}. */

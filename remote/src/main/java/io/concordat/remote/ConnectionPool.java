@@ -3,6 +3,7 @@ package io.concordat.remote;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,7 +19,17 @@ public final class ConnectionPool implements AutoCloseable {
     /** {@code history}: epochs that are verified already. No file is read or written. */
     @SuppressWarnings("exports") // for the other modules of Concordat
     public ConnectionPool(ClusterFile first, EpochHistory history, ClientFile identity) {
-        this.resources = new ClientResources(new KnownCluster(first, history, null), identity, ClientThreads.LOOPS);
+        this(new KnownCluster(first, history, null), identity);
+    }
+
+    /** As above, with the file {@code addresses.toml} of {@code directory}. */
+    @SuppressWarnings("exports") // for the other modules of Concordat
+    public ConnectionPool(Path directory, ClusterFile first, EpochHistory history, ClientFile identity) {
+        this(KnownCluster.addressedBy(directory, first, history), identity);
+    }
+
+    private ConnectionPool(KnownCluster cluster, ClientFile identity) {
+        this.resources = new ClientResources(cluster, identity, ClientThreads.LOOPS);
     }
 
     /** As {@link ClusterConnection#open(ClusterFile, ClientFile, String)}. The result may outlive the pool. */

@@ -2,6 +2,7 @@ package io.concordat.remote;
 
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.AddressOverrides;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
@@ -14,7 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param first epoch 0
  * @param directory where the file of later epochs is kept; null if there is none
  */
-record KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path directory) {
+record KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path directory, AddressOverrides addresses) {
+    KnownCluster(ClusterFile first, EpochHistory history, @Nullable Path directory) {
+        this(first, history, directory, directory == null ? AddressOverrides.NONE : AddressOverrides.read(directory));
+    }
+
+    /** Takes only the local addresses from {@code directory}, and writes nothing there. */
+    static KnownCluster addressedBy(Path directory, ClusterFile first, EpochHistory history) {
+        return new KnownCluster(first, history, null, AddressOverrides.read(directory));
+    }
+
     static KnownCluster of(ClusterFile first) {
         return new KnownCluster(first, first.history(), null);
     }

@@ -1,5 +1,7 @@
 package io.concordat.cli.change;
 
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.Output;
 import io.concordat.files.ClientFile;
@@ -7,6 +9,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.remote.ConcordatAdmin;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -44,7 +47,18 @@ public final class ChangeOptions {
                         directory.resolve(ClientFile.ADMIN), directory.resolve(ClusterFile.NAME), limit);
                 CatchingUp progress = new CatchingUp(output)) {
             ConcordatAdmin watched = admin.onProgress(progress);
-            return timeout == null ? progress.whileAdvancing(() -> change.apply(watched)) : change.apply(watched);
+            Configuration known = admin.history().configuration();
+            List<EnrolledClient> before = known == null ? admin.first().enrolled() : known.clients();
+            T result = timeout == null ? progress.whileAdvancing(() -> change.apply(watched)) : change.apply(watched);
+            Configuration now = admin.history().configuration();
+            if (now != null) {
+                key().warnIfLeftAlone(before, now);
+            }
+            return result;
         }
+    }
+
+    AdminKey key() {
+        return new AdminKey(directory());
     }
 }

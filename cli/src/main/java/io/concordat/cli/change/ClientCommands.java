@@ -6,18 +6,17 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.PeerDirectory;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClusterChanges;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
-import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Json;
-import io.concordat.node.NodeProcesses;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
@@ -25,12 +24,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,7 +70,9 @@ public final class ClientCommands {
             @Option(
                             names = "--out",
                             paramLabel = "DIR",
-                            description = "New or empty (default clients/NAME in the cluster's directory).")
+                            description =
+                                    "New or empty (default clients/NAME in the cluster's directory). An administrator that is"
+                                            + " added with a secret needs it.")
                     @Nullable
                     Path out,
             @Mixin ChangeOptions options)
@@ -88,6 +85,12 @@ public final class ClientCommands {
                     "'" + name + "' cannot be the name of a client", "up to 63 letters, digits, . _ - @");
         }
         Path directory = out != null ? out : unused(options.directory().resolve("clients"), name, key);
+        if (role == Role.admin && PeerDirectory.holds(directory)) {
+            throw CommandFailed.usage(
+                    "the key of an administrator would be written to " + directory
+                            + ", among files that may be deleted at any time",
+                    "--out DIR, with a directory that is kept");
+        }
         ClusterInit.requireNew(directory);
         Path file = directory.resolve(identity.admin() ? ClientFile.ADMIN : ClientFile.NAME);
         long epoch = options.apply(admin -> enrol(admin, name, identity, file));
@@ -139,7 +142,14 @@ public final class ClientCommands {
             description = "All nodes refuse the key from now on. Its sessions expire as usual; `concordat session end"
                     + " KEY` frees its locks at once.")
     void revoke(@Parameters(paramLabel = "NAME|KEY") String client, @Mixin ChangeOptions options) {
-        long epoch = options.apply(admin -> admin.revokeClient(client)).epoch();
+        long epoch = options.apply(admin -> {
+            options.key()
+                    .beforeRevoking(
+                            admin.configuration(),
+                            each -> each.name().equals(client)
+                                    || each.key().toHex().equalsIgnoreCase(client));
+            return admin.revokeClient(client).epoch();
+        });
         options.output.line(Json.object("client", client, "revoked", true, "epoch", epoch), "revoked " + client);
     }
 
@@ -148,7 +158,7 @@ public final class ClientCommands {
         try (ClusterConnection connection = target.ofFirstGroup().connect()) {
             Configuration now = ClientOptions.awaitRead(
                     ClusterChanges.through(connection.client()).configuration(target.timeout()), target.timeout());
-            Map<Bytes, String> files = files(target.directory());
+            Map<Bytes, String> files = new KeyFiles(target.directory()).paths();
             output.list(now.clients().stream()
                     .sorted(Comparator.comparing(EnrolledClient::name))
                     .map(client -> Json.object(
@@ -157,26 +167,6 @@ public final class ClientCommands {
                             "key", client.key().toHex(),
                             "file", files.getOrDefault(client.key(), "")))
                     .toList());
-        }
-    }
-
-    /** The keys of init have no names, so an operator knows them by their files. */
-    private static Map<Bytes, String> files(Path directory) {
-        Path top = directory.toAbsolutePath().normalize();
-        NodeProcesses nodes = new NodeProcesses(top);
-        List<Path> candidates = new ArrayList<>(List.of(top.resolve(ClientFile.NAME), top.resolve(ClientFile.ADMIN)));
-        nodes.nodes().forEach(node -> candidates.add(nodes.home(node).resolve(ClientFile.NAME)));
-        Map<Bytes, String> found = new HashMap<>();
-        candidates.forEach(file ->
-                key(file).ifPresent(key -> found.put(key, top.relativize(file).toString())));
-        return found;
-    }
-
-    private static Optional<Bytes> key(Path file) {
-        try {
-            return Optional.of(ClientFile.read(file).key().publicKey());
-        } catch (ConfigRefused unreadable) {
-            return Optional.empty();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
@@ -179,6 +180,9 @@ public final class ConfigCommand {
         options.apply(admin -> {
             Settings before =
                     values.containsKey("groups") ? admin.configuration().settings() : null;
+            if (values.getOrDefault("protocol", "").strip().equalsIgnoreCase("pbft")) {
+                options.key().beforeRevoking(admin.configuration(), EnrolledClient::isOfSecret);
+            }
             Configuration now = values.size() == 1 ? admin.set(words.get(0), words.get(1)) : admin.set(values);
             if (before != null) {
                 noteDividedState(before, now.settings());

@@ -1,6 +1,7 @@
 package io.concordat.cli.change;
 
 import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
@@ -49,7 +50,10 @@ public final class JoinCommand extends ResultCommand {
     @Parameters(index = "0", paramLabel = "TOKEN", description = "With -, it is read from stdin.")
     private String token = "";
 
-    @Parameters(index = "1", paramLabel = "DIR", description = "A new or empty directory for this node.")
+    @Parameters(
+            index = "1",
+            paramLabel = "DIR",
+            description = "A new or empty directory, or that of a node that waits for its cluster.")
     private Path directory = Path.of("");
 
     @Option(
@@ -74,18 +78,24 @@ public final class JoinCommand extends ResultCommand {
         Map<String, String> own = inherited(parsed);
         settings.forEach((key, value) ->
                 own.put(key.strip(), ConfigKeys.named(key.strip()).portable(value.strip())));
+        boolean waits = Files.isDirectory(directory) && NodeProcesses.isInUse(directory);
         ClusterMember member = Invitations.join(parsed, directory, own, timeout);
         boolean hosted = parsed.configuration().groups().stream()
                 .anyMatch(group -> group.services().isEmpty());
-        long pid = noStart || hosted ? 0 : start(member.node());
+        long pid = noStart || hosted || waits ? 0 : start(member.node());
         Map<String, Object> result = Json.object("node", member.node(), "role", MemberCommands.role(member));
         result.put("address", MemberCommands.address(member));
         result.put("directory", directory.toString());
         result.put("pid", pid);
         String next = pid != 0
                 ? "it runs with pid " + pid
-                : hosted ? "start it from the program that hosts its groups" : "start it with `concordat node`";
-        output.result(result, "node " + member.node() + " has joined in " + directory + "; " + next);
+                : waits
+                        ? "the node that waits there starts by itself"
+                        : hosted ? "start it from the program that hosts its groups" : "start it with `concordat node`";
+        if (!member.name().isEmpty()) {
+            result.put("name", member.name());
+        }
+        output.result(result, "node " + MemberNames.shown(member) + " has joined in " + directory + "; " + next);
         if (!output.json()) {
             Output.say(
                     parsed.promotes()
@@ -129,7 +139,8 @@ public final class JoinCommand extends ResultCommand {
                     .orElseThrow(() -> new CommandFailed(
                             ErrorCode.NOT_READY,
                             "node " + node + " has joined, but does not run: " + e.getMessage(),
-                            "a corrected cause, and then `concordat node " + directory + "`"));
+                            "a corrected cause, and then `concordat node " + directory
+                                    + "`; the token is no longer needed"));
         }
     }
 

@@ -2,19 +2,30 @@ package io.concordat.cli.change;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
-import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Succession;
 import io.concordat.cli.ClientOptions;
+import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.MemberArgument;
 import io.concordat.client.ClusterChanges;
+import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
 import io.concordat.files.HostAddress;
 import io.concordat.node.Invitations;
 import io.concordat.node.JoinToken;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.ConcordatAdmin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,6 +41,7 @@ import picocli.CommandLine.Parameters;
             "  concordat member ls",
             "  concordat member add --host n4.example --promote   prints the token for `concordat join` on n4",
             "  concordat member replace 2 --with 4",
+            "  concordat member replace b                         prints the token for the successor of a lost b",
             "  concordat member rotate-key 1",
             "",
             "A change returns when it is in force, and may be repeated. Exit status: 0 done, 1 a member is not ready,"
@@ -37,6 +49,8 @@ import picocli.CommandLine.Parameters;
                     + " is not an administrator's, or a node runs an old release."
         })
 public final class MemberCommands {
+    private static final Duration SUCCESSOR_TOKEN = Duration.ofHours(1);
+
     @Command(name = "ls", description = "One line per member: role, address, epoch, and the batches that it lags.")
     void ls(@Mixin ClientOptions target, @Mixin Output output) {
         try (ClusterConnection connection = target.ofFirstGroup().connect()) {
@@ -75,11 +89,16 @@ public final class MemberCommands {
             description = {
                 "Add a learner, and print the token with which one machine becomes that learner, once: see `concordat"
                         + " join`. Keep the token secret. Without a port the node gets that of the other members, or on"
-                        + " their host the next ten ports. Repeated for an address, it replaces the unused token.",
+                        + " their host the next ten ports. Repeated for an address, it replaces the unused token. With"
+                        + " the address or name of a voter that does not answer, the learner is its successor: its"
+                        + " promotion removes that voter.",
                 ""
             })
     void add(
             @Mixin AddressOptions at,
+            @Option(names = "--name", paramLabel = "NAME", description = "Commands take it in place of the number.")
+                    @Nullable
+                    String name,
             @Option(names = "--promote", description = "The node makes itself a voter when it has caught up.")
                     boolean promote,
             @Option(
@@ -89,81 +108,215 @@ public final class MemberCommands {
                             description = "How long the token is valid (default 1h).")
                     Duration valid,
             @Mixin ChangeOptions options) {
-        JoinToken token = options.apply(admin -> Invitations.invite(
-                admin,
-                at.address(host -> {
-                    admin.configuration();
-                    return AddressOptions.nextPort(host, admin.history());
-                }),
-                valid,
-                promote));
+        JoinToken token = apply(
+                options,
+                admin -> Invitations.invite(
+                        admin,
+                        at.address(host -> {
+                            admin.configuration();
+                            return AddressOptions.nextPort(host, admin.history());
+                        }),
+                        name == null ? "" : name,
+                        valid,
+                        promote));
+        report(options.output, token);
         ClusterMember added = token.member();
+        if (!Hosts.resolves(added.host())) {
+            Output.say(
+                    "note: " + added.host() + " does not resolve here. If it is misspelt, use `concordat member move "
+                            + added.node() + " --host H`.");
+        }
+    }
+
+    private static void report(Output output, JoinToken token) {
+        ClusterMember added = token.member();
+        ClusterMember lost = Succession.predecessor(token.configuration().roster(), added.node())
+                .orElse(null);
         Map<String, Object> result = Json.object("node", added.node(), "role", role(added), "address", address(added));
         result.put("epoch", token.configuration().epoch());
         result.put("expires", token.expires().toString());
         result.put("token", token.text());
-        options.output.result(result, token.text());
-        if (!options.output.json()) {
-            Output.say("node " + added.node() + " is a learner at " + address(added) + ". Before " + token.expires()
-                    + ", run there: concordat join TOKEN DIR");
+        if (!added.name().isEmpty()) {
+            result.put("name", added.name());
+        }
+        if (lost != null) {
+            result.put("replaces", lost.node());
+        }
+        output.result(result, token.text());
+        if (!output.json()) {
+            Output.say("node " + MemberNames.shown(added) + " is a learner at " + address(added) + ". Before "
+                    + token.expires() + ", run there: concordat join TOKEN DIR");
+            if (lost != null) {
+                Output.say("Its promotion removes node " + MemberNames.shown(lost)
+                        + ", which does not answer. Until then, `concordat member remove " + added.node()
+                        + "` undoes this.");
+            }
         }
     }
 
     @Command(name = "promote", description = "Make a learner a voter. Waits until it has caught up.")
-    void promote(@Parameters(paramLabel = "NODE") int node, @Mixin ChangeOptions options) {
-        Configuration now = options.apply(admin -> admin.promote(node));
-        report(options.output, now, Json.object("node", node, "role", "voter"), "node " + node + " votes");
+    void promote(
+            @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+            @Mixin ChangeOptions options) {
+        apply(options, admin -> {
+            int node = number(admin, member);
+            Configuration now = admin.promote(node);
+            return new Changed(now, admin.history(), node)
+                    .report(options.output, Json.object("role", "voter"), "%s votes");
+        });
     }
 
     @Command(name = "remove", description = "Remove a voter or a learner, running or not. Stop its process afterwards.")
-    void remove(@Parameters(paramLabel = "NODE") int node, @Mixin ChangeOptions options) {
-        Configuration now = options.apply(admin -> admin.remove(node));
-        report(options.output, now, Json.object("node", node, "removed", true), "node " + node + " is removed");
+    void remove(
+            @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+            @Mixin ChangeOptions options) {
+        apply(options, admin -> {
+            int node = number(admin, member);
+            Configuration now = removing(admin, node, options, () -> admin.remove(node));
+            return new Changed(now, admin.history(), node)
+                    .report(options.output, Json.object("removed", true), "%s is removed");
+        });
     }
 
-    @Command(name = "replace", description = "Promote a learner and remove another member, in one step.")
+    @Command(
+            name = "replace",
+            description = {
+                "Replace a member, and keep its name. Without --with, NODE is a lost voter: this prints the token with"
+                        + " which a machine joins at its address, catches up, and takes its place.",
+                ""
+            })
     void replace(
-            @Parameters(paramLabel = "NODE") int node,
-            @Option(names = "--with", required = true, paramLabel = "NODE", description = "The learner.") int with,
+            @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+            @Option(
+                            names = "--with",
+                            paramLabel = "NODE",
+                            description = "Promote this learner and remove NODE, in one step.")
+                    @Nullable
+                    String learner,
             @Mixin ChangeOptions options) {
-        Configuration now = options.apply(admin -> admin.replace(node, with));
-        Map<String, Object> result = Json.object("node", node, "removed", true, "with", with);
-        report(options.output, now, result, "node " + with + " votes in the place of node " + node);
+        if (learner == null) {
+            report(options.output, apply(options, admin -> {
+                int node = number(admin, member);
+                options.key().beforeRemoving(admin.configuration(), node);
+                return Invitations.replace(admin, node, SUCCESSOR_TOKEN);
+            }));
+            return;
+        }
+        apply(options, admin -> {
+            int with = number(admin, learner);
+            int named = number(admin, member);
+            // When the command is repeated, the name has passed on already.
+            int node = named != with || member.equals(learner)
+                    ? named
+                    : MemberNames.newest(admin.history(), old -> old.name().equals(member) && old.node() != with)
+                            .map(ClusterMember::node)
+                            .orElse(named);
+            Configuration now = removing(admin, node, options, () -> admin.replace(node, with));
+            return new Changed(now, admin.history(), node)
+                    .report(
+                            options.output,
+                            Json.object("removed", true, "with", with),
+                            "node " + MemberNames.shown(admin.history(), with) + " votes in the place of %s");
+        });
+    }
+
+    private static Configuration removing(
+            ConcordatAdmin admin, int node, ChangeOptions options, Supplier<Configuration> change) {
+        Configuration present = admin.configuration();
+        ClusterMember leaving = present.roster().member(node).orElse(null);
+        if (leaving == null) {
+            return change.get();
+        }
+        options.key().beforeRemoving(present, node);
+        Configuration now = change.get();
+        options.key().warnIfOnHostOf(Succession.atHome(leaving, admin.history()), now);
+        if (now.clients().size() == present.clients().size()
+                && admin.first().roster().member(node).isPresent()) {
+            Output.say("note: no client key is known to be that of node " + node
+                    + ". If its directory has a client.toml," + " revoke that key with `concordat client revoke`.");
+        }
+        return now;
     }
 
     @Command(
             name = "move",
-            description = "Give a member another address. Without a port it keeps its own. On the same host it follows"
-                    + " at once; otherwise stop it, move its directory, and start it there.")
-    void move(@Parameters(paramLabel = "NODE") int node, @Mixin AddressOptions to, @Mixin ChangeOptions options) {
-        Configuration now = options.apply(admin -> admin.move(node, to.address(host -> admin.configuration()
-                .roster()
-                .member(node)
-                .map(ClusterMember::peerPort)
-                .orElse(1))));
-        String address = address(now.roster().member(node).orElseThrow());
-        report(
-                options.output,
-                now,
-                Json.object("node", node, "address", address),
-                "node " + node + " is at " + address);
+            description = {
+                "Give a member another address. Without a port it keeps its own. On the same host it follows at once;"
+                        + " otherwise stop it, move its directory, and start it there. That needs a quorum of the other"
+                        + " voters. Without a quorum, addresses.toml beside cluster.toml overrides addresses.",
+                ""
+            })
+    void move(
+            @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+            @Mixin AddressOptions to,
+            @Option(names = "--force", description = "Accept a host that does not resolve on this machine.")
+                    boolean force,
+            @Mixin ChangeOptions options) {
+        apply(options, admin -> {
+            int node = number(admin, member);
+            Optional<ClusterMember> present = admin.configuration().roster().member(node);
+            MemberAddress target =
+                    to.address(host -> present.map(ClusterMember::peerPort).orElse(1));
+            if (!force
+                    && present.filter(old -> !old.host().equals(target.host())).isPresent()
+                    && !Hosts.resolves(target.host())) {
+                throw CommandFailed.usage(
+                        "the host " + target.host() + " does not resolve; nothing was changed",
+                        "the right spelling, or --force for a name that will exist");
+            }
+            Configuration now = admin.move(node, target);
+            String address = address(now.roster().member(node).orElseThrow());
+            return new Changed(now, admin.history(), node)
+                    .report(options.output, Json.object("address", address), "%s is at " + address);
+        });
     }
 
     @Command(name = "rotate-key", description = "Let a running member draw a new key. The key never leaves the node.")
-    void rotateKey(@Parameters(paramLabel = "NODE") int node, @Mixin ChangeOptions options) {
-        Configuration now = options.apply(admin -> admin.rotateKey(node));
-        String key = now.roster().member(node).orElseThrow().key().toHex();
-        report(options.output, now, Json.object("node", node, "key", key), "node " + node + " has the key " + key);
+    void rotateKey(
+            @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+            @Mixin ChangeOptions options) {
+        apply(options, admin -> {
+            int node = number(admin, member);
+            Configuration now = admin.rotateKey(node);
+            String key = now.roster().member(node).orElseThrow().key().toHex();
+            return new Changed(now, admin.history(), node)
+                    .report(options.output, Json.object("key", key), "%s has the key " + key);
+        });
     }
 
-    private static void report(Output output, Configuration now, Map<String, Object> result, String text) {
-        Roster roster = now.roster();
-        List<Integer> voters = roster.voters().stream().map(ClusterMember::node).toList();
-        result.put("epoch", now.epoch());
-        result.put("voters", voters);
-        output.result(
-                result,
-                text + "; epoch " + now.epoch() + " has the voters " + voters + ", of which "
-                        + (voters.size() - roster.quorum()) + " may fail");
+    private static <T> T apply(ChangeOptions options, Function<ConcordatAdmin, T> change) {
+        return options.apply(
+                admin -> change.apply(admin.withClientKeysOfNodes(new KeyFiles(options.directory()).ofNodes())));
+    }
+
+    /** A name may have passed to another node since the last command. */
+    private static int number(ConcordatAdmin admin, String member) {
+        if (!MemberNames.isNumber(member)) {
+            admin.configuration();
+        }
+        return MemberArgument.number(member, admin.history());
+    }
+
+    /** A change of {@code node} that is in force. */
+    private record Changed(Configuration now, EpochHistory history, int node) {
+        /** {@code %s} in {@code text} stands for the node. */
+        Configuration report(Output output, Map<String, Object> facts, String text) {
+            List<ClusterMember> voters = now.roster().voters();
+            Map<String, Object> result = Json.object("node", node);
+            result.putAll(facts);
+            result.put("epoch", now.epoch());
+            result.put("voters", voters.stream().map(ClusterMember::node).toList());
+            String name = MemberNames.of(history, node);
+            if (!name.isEmpty()) {
+                result.put("name", name);
+            }
+            output.result(
+                    result,
+                    text.replaceFirst("%s", Matcher.quoteReplacement("node " + MemberNames.shown(history, node)))
+                            + "; epoch " + now.epoch() + " has the voters "
+                            + voters.stream().map(MemberNames::shown).toList() + ", of which "
+                            + (voters.size() - now.roster().quorum()) + " may fail");
+            return now;
+        }
     }
 }

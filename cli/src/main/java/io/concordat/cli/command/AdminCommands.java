@@ -1,9 +1,11 @@
 package io.concordat.cli.command;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.MemberArgument;
 import io.concordat.client.Administration;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
@@ -40,14 +42,21 @@ public final class AdminCommands {
                     "Exit status: 0 NODE leads, 1 it does not (TRANSFER_FAILED), 2 no such node, 3 no leader was found,"
                             + " 8 the key is not an administrator's."
                 })
-        int transfer(@Parameters(paramLabel = "NODE") int node, @Mixin ClientOptions target, @Mixin Output output) {
+        int transfer(
+                @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+                @Mixin ClientOptions target,
+                @Mixin Output output) {
             Map<String, Map<String, Object>> led = administer(target, (connection, administration) -> {
-                target.member(connection, node);
+                int node = target.member(connection, member);
                 Administration.Leadership now = ClientOptions.await(
                         administration.transferLeadership(node, target.timeout()), target.timeout());
-                return Json.object("leader", now.leader(), "term", now.term());
+                return named(Json.object("leader", now.leader(), "term", now.term()), connection, now.leader());
             });
-            report(output, led, now -> "node " + now.get("leader") + " leads term " + now.get("term"));
+            report(
+                    output,
+                    led,
+                    now -> "node " + now.get("leader") + (now.containsKey("name") ? " (" + now.get("name") + ")" : "")
+                            + " leads term " + now.get("term"));
             return 0;
         }
     }
@@ -141,6 +150,14 @@ public final class AdminCommands {
             }
             throw CommandFailed.usage("'" + hex + "' is neither a session nor a client key", "32 or 64 hex digits");
         }
+    }
+
+    private static Map<String, Object> named(Map<String, Object> result, ClusterConnection connection, int node) {
+        String name = MemberNames.of(connection.client().history(), node);
+        if (!name.isEmpty()) {
+            result.put("name", name);
+        }
+        return result;
     }
 
     private static <T> Map<String, T> administer(

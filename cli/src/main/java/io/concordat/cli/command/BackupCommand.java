@@ -55,7 +55,8 @@ public final class BackupCommand extends ResultCommand {
         Path directory = ClientOptions.reached(cluster, timeout);
         ClusterFile first = ClusterFile.read(directory.resolve(ClusterFile.NAME));
         ClientFile identity = ClientFile.read(directory.resolve(ClientFile.ADMIN));
-        try (ConcordatAdmin admin = ConcordatAdmin.open(first, EpochsFile.read(directory, first), identity, timeout)) {
+        try (ConcordatAdmin admin =
+                ConcordatAdmin.open(directory, first, EpochsFile.read(directory, first), identity, timeout)) {
             Backup written = admin.backup(file);
             if (PathTarget.of(file).descriptor() == 1) {
                 output.leaveStdout();

@@ -4,9 +4,12 @@ import io.concordat.api.Outcome;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
+import io.concordat.change.internal.Succession;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.MemberArgument;
 import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -39,7 +42,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -123,7 +125,7 @@ public final class ClusterCommand {
         }
         Configuration newest = history.configuration();
         ClusterFile first = processes.cluster();
-        try (ConnectionPool pool = new ConnectionPool(first, history, identity)) {
+        try (ConnectionPool pool = new ConnectionPool(processes.clientDirectory(), first, history, identity)) {
             for (ClusterFile.GroupEntry group : (newest == null ? first : first.at(newest)).groups()) {
                 awaitGroup(processes, pool, group.name(), timeout);
             }
@@ -214,33 +216,45 @@ public final class ClusterCommand {
                 if (member == null || !member.voter()) {
                     row.put("role", member == null ? "removed" : "learner");
                 }
-                rows.add(row);
+                rows.add(named(row, history, node));
             }
         }
         output.list(rows);
     }
 
+    private static Map<String, Object> named(Map<String, Object> row, EpochHistory history, int node) {
+        String name = MemberNames.of(history, node);
+        if (!name.isEmpty()) {
+            row.put("name", name);
+        }
+        return row;
+    }
+
     /** In the last epoch in which {@code node} was a member. */
     private static String clientAddress(int node, EpochHistory history) {
-        return LongStream.iterate(history.epoch(), epoch -> epoch >= 0, epoch -> epoch - 1)
-                .boxed()
-                .flatMap(epoch -> history.roster(epoch).member(node).stream())
+        return MemberNames.numbered(history, node)
+                .map(member -> Succession.atHome(member, history))
                 .map(member -> new HostAddress(member.host(), member.clientPort()).toString())
-                .findFirst()
                 .orElse("");
     }
 
     @Command(name = "logs", description = "Print the nodes' logs.")
     void logs(
             @Mixin ClusterDirectory location,
-            @Parameters(index = "1", paramLabel = "I", arity = "0..1", description = "One node's only.") @Nullable
-                    Integer only,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "I",
+                            arity = "0..1",
+                            description = "Only that of the node with this number or name.")
+                    @Nullable
+                    String only,
             @Option(names = "-f", description = "Follow them until interrupted.") boolean follow,
             @Mixin Output output)
             throws IOException {
-        Integer alone = only == null ? location.numberInsteadOfDirectory() : null;
-        Integer node = alone == null ? only : alone;
+        String member = only == null ? location.memberInsteadOfDirectory() : only;
         NodeProcesses processes = location.processes();
+        EpochHistory history = processes.history();
+        Integer node = member == null ? null : MemberArgument.number(member, history);
         if (node != null && !processes.nodes().contains(node)) {
             throw CommandFailed.usage("there is no node " + node + " in this directory", "one of " + processes.nodes());
         }
@@ -249,8 +263,9 @@ public final class ClusterCommand {
             reader.skipAllBut(FOLLOWED_LINES);
         }
         do {
-            reader.next(
-                    (one, line) -> output.result(Json.object("node", one, "line", line), "node-" + one + " " + line));
+            reader.next((one, line) -> output.result(
+                    named(Json.object("node", one, "line", line), history, one),
+                    "node-" + MemberNames.shown(history, one) + " " + line));
             if (follow) {
                 LockSupport.parkNanos(POLL_NANOS);
             }
@@ -283,15 +298,27 @@ public final class ClusterCommand {
             return new NodeProcesses(directory());
         }
 
-        /** In {@code logs 2} the number is a node, unless there is a directory of that name. */
+        /** In {@code logs 2} and {@code logs b} the argument is a member, unless there is a cluster in such a directory. */
         @Nullable
-        Integer numberInsteadOfDirectory() {
-            if (argument == null || !argument.toString().matches("\\d{1,9}") || Files.exists(argument)) {
+        String memberInsteadOfDirectory() {
+            if (argument == null || (Files.exists(argument) && NodeProcesses.hasCluster(argument))) {
                 return null;
             }
-            int number = Integer.parseInt(argument.toString());
+            String member = argument.toString();
+            if (!MemberNames.isNumber(member) && !isNameOfMember(member)) {
+                return null;
+            }
             argument = null;
-            return number;
+            return member;
+        }
+
+        private boolean isNameOfMember(String text) {
+            try {
+                return MemberNames.named(new NodeProcesses(ClientOptions.located(option)).history(), text)
+                        .isPresent();
+            } catch (CommandFailed noCluster) {
+                return false;
+            }
         }
     }
 

@@ -41,9 +41,11 @@ public final class CounterCommands {
             @Option(
                             names = "--from",
                             paramLabel = "NODE",
-                            description = "Let this node answer, leader or not; as linearizable as the leader itself.")
+                            description =
+                                    "Let the node with this number or name answer, leader or not; as linearizable as the"
+                                            + " leader itself.")
                     @Nullable
-                    Integer from,
+                    String from,
             @Mixin ClientOptions target,
             @Mixin Output output) {
         try (ClusterConnection connection = target.connect()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.cli.Ran;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
 import io.concordat.node.JoinToken;
 import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
@@ -85,6 +86,64 @@ class JoinTest {
         assertThat(cluster.json("snapshot save --all").exits(0).object()).containsEntry("node", 2L);
         assertThat(cluster.json("client ls").objects())
                 .anyMatch(row -> row.get("name").equals("joined node-2"));
+    }
+
+    @Test
+    void aNameStandsForTheMemberInCommandsAndPassesToItsReplacement() throws Exception {
+        join(token(" --name b"), cluster.home(2)).exits(0);
+        cluster.start(2);
+        assertThat(cluster.json("member promote b --timeout 30s").exits(0).object())
+                .containsEntry("node", 2L)
+                .containsEntry("name", "b");
+        assertThat(cluster.json("leader transfer b --timeout 30s").exits(0).object())
+                .containsEntry("name", "b");
+        assertThat(cluster.json("counter get x --from b --timeout 30s").exits(0).object())
+                .containsEntry("value", 3L);
+        String third = "member add --host 127.0.0.1 --base-port " + PortAllocator.freeRun(10);
+        Map.of(
+                        "member remove c",
+                        "one of [1, 2 (b)]",
+                        "member replace b",
+                        "and it runs",
+                        add,
+                        "node 2 (b) has the address",
+                        third + " --name b",
+                        "node 2 (b) has the name",
+                        third + " --name 7",
+                        "is no number")
+                .forEach((command, reason) ->
+                        assertThat(cluster.json(command).exits(2).err()).contains(reason));
+
+        join((String) cluster.json(third).exits(0).object().get("token"), cluster.home(3))
+                .exits(0);
+        cluster.start(3);
+        for (int repeated = 0; repeated < 2; repeated++) {
+            assertThat(cluster.json("member replace b --with 3 --timeout 30s")
+                            .exits(0)
+                            .object())
+                    .containsEntry("node", 2L);
+        }
+        assertThat(cluster.json("cluster ps").objects().get(2))
+                .containsEntry("node", 3L)
+                .containsEntry("name", "b");
+
+        Files.copy(cluster.directory().resolve("admin.toml"), cluster.home(1).resolve("admin.toml"));
+        assertThat(Ran.json(
+                                "member",
+                                "remove",
+                                "1",
+                                "--cluster",
+                                cluster.home(1).toString())
+                        .exits(2)
+                        .err())
+                .contains("the only administrator's key");
+        String key = ClientFile.read(cluster.home(1).resolve("client.toml"))
+                .key()
+                .publicKey()
+                .toHex();
+        cluster.json("member remove 1 --timeout 30s").exits(0);
+        assertThat(cluster.json("client ls").exits(0).out()).doesNotContain(key);
+        cluster.json("client revoke " + key).exits(0);
     }
 
     @Test

@@ -47,6 +47,13 @@ public record Invitation(int node, long expires, boolean promotes) {
                 .flatMap(Invitation::of);
     }
 
+    /** Whether {@code node} is a learner whose token has not been used. */
+    public static boolean isOpen(Configuration configuration, int node) {
+        return configuration.clients().stream()
+                .flatMap(client -> of(client).stream())
+                .anyMatch(invitation -> invitation.node == node && !invitation.hasJoined());
+    }
+
     public boolean hasJoined() {
         return expires == 0;
     }
@@ -67,7 +74,7 @@ public record Invitation(int node, long expires, boolean promotes) {
     }
 
     public Configuration promoted(Configuration next) {
-        return tidied(next.withMember(member(next).asVoter(true)));
+        return tidied(Succession.promoted(next, member(next)));
     }
 
     private ClusterMember member(Configuration configuration) {
@@ -77,7 +84,8 @@ public record Invitation(int node, long expires, boolean promotes) {
                 .orElseThrow(() -> new IllegalArgumentException("node " + node + " is no member any more"));
     }
 
-    private static EnrolledClient ofNode(int node, Bytes key) {
+    /** The client key of {@code node}, under the name by which it is revoked when the node leaves. */
+    public static EnrolledClient ofNode(int node, Bytes key) {
         return new EnrolledClient("joined node-" + node, key, false);
     }
 

@@ -74,6 +74,20 @@ class InvitationTest {
     }
 
     @Test
+    void aSuccessorRemovesItsPredecessorAndNoOtherVoter() {
+        Configuration present = Succession.begun(JOINED.withMember(member(4, true)), member(1, true), 2);
+        Invitation right = Invitation.of(present, key("own")).orElseThrow();
+        Configuration promoted = right.promoted(present.next());
+
+        assertThat(promoted.roster().voters()).extracting(ClusterMember::node).containsExactly(2, 4);
+        assertThat(right.violation(present, promoted, 0)).isNull();
+        assertThat(right.violation(present, promoted.withoutMember(4), 0)).contains("may only promote");
+        assertThat(new Invitation(3, 0, true).promoted(present.next()).roster().voters())
+                .extracting(ClusterMember::node)
+                .containsExactly(1, 3, 4);
+    }
+
+    @Test
     void theKeysOfARemovedNodeGoWithIt() {
         Configuration promoted = new Invitation(2, 0, true).promoted(JOINED.next());
         assertThat(List.of(INVITED, JOINED, promoted)).allSatisfy(each -> assertThat(
