@@ -73,7 +73,7 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
     /**
      * Epoch 0 with the versions that have executed the logs of {@code disk}; without one, with the oldest.
      *
-     * @param mayHaveEnded whether the node has agreed to a change or heard of one
+     * @param mayHaveEnded whether the node has stored a change or heard of one
      */
     static Configuration first(ClusterFile file, MachineCatalog machines, @Nullable Disk disk, boolean mayHaveEnded)
             throws StorageException {

@@ -2,12 +2,12 @@ package io.concordat.simulation;
 
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.ClusterMember;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that were away, are new, or have lost their disk reach the newest epoch. */
@@ -111,9 +111,9 @@ class MissedEpochsTest {
         script.heals();
     }
 
-    /** Its next crash could leave it in recovery for good, beside a voter that cannot be elected alone. */
+    /** In recovery it would wait for ever, beside a voter that cannot be elected alone. */
     @Test
-    void aWipedMemberDoesNotBecomeOneOfTwoVotersBeforeItHasRecovered() {
+    void aWipedMemberBecomesOneOfTwoVotersAlthoughItRestartsDuringTheChange() {
         ScriptedChanges script = ScriptedChanges.withGroups(plan("raft", 5, Map.of()), 1);
         script.renew();
         SimulatedNode wiped = script.cluster.node(script.leader().number % 5 + 1);
@@ -123,13 +123,47 @@ class MissedEpochsTest {
         wipe(wiped);
         script.pass(2_000);
 
-        assertThatThrownBy(() -> script.change(next ->
-                        next.withoutMember(dead.number).withoutMember(fourth).withoutMember(fourth % 5 + 1)))
-                .hasMessageContaining("one of two voters");
+        script.atFirst(HandoverStep.SIGNING, node -> restartSoon(wiped));
 
-        assertThat(script.epoch()).isEqualTo(1);
-        dead.start();
+        script.change(
+                next -> next.withoutMember(dead.number).withoutMember(fourth).withoutMember(fourth % 5 + 1));
+
+        script.until("it votes again", wiped::intact);
         script.heals();
+    }
+
+    /** No recovery could end: it needs an answer of the voter that is down, or a leader without the wiped one. */
+    @ParameterizedTest
+    @CsvSource({"raft, 1, SIGNING", "raft, 3, SIGNING", "pbft, 4, SIGNING"})
+    void aWipedLearnerVotesAlthoughItRestartsDuringAndAfterItsPromotion(
+            String protocol, int voters, HandoverStep step) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol, voters, Map.of()), 2);
+        int number = script.addLearner();
+        script.until(
+                "it has joined",
+                () -> script.cluster.find(number).filter(node -> node.runsIn(1)).isPresent());
+        SimulatedNode learner = script.cluster.node(number);
+        wipe(learner);
+        script.until("it has caught up again", () -> learner.runsIn(1));
+        if (voters > 1) {
+            script.cluster.node(voters).crash();
+        }
+        script.atFirst(step, node -> restartSoon(learner));
+
+        script.change(next ->
+                next.withMember(next.roster().member(number).orElseThrow().asVoter(true)));
+        script.until("it runs as a voter", () -> learner.runsIn(2));
+        restartSoon(learner);
+        script.pass(500);
+
+        assertThat(script.renew().epoch()).isEqualTo(3);
+        script.cluster.node(voters).start();
+        script.heals();
+    }
+
+    private static void restartSoon(SimulatedNode node) {
+        node.incarnation().crashAfter(0, node::crash);
+        node.restartLater(300 * ScriptedChanges.MILLI, 300 * ScriptedChanges.MILLI);
     }
 
     private static void wipe(SimulatedNode node) {

@@ -19,8 +19,7 @@ import java.util.TreeMap;
  * @param index of the last batch of the epoch; {@code hash} is that of its entry, {@code clusterNanos} its time
  * @param next who continues
  * @param configuration the digest of the next {@link Configuration}
- * @param ready the incarnations that have signed {@link Ready}, by node. They cannot have voted in the next epoch
- *     before
+ * @param ready the incarnation in each {@link Ready}, by node. No earlier one can have voted in the next epoch
  */
 public record Handover(
         GroupContext ended,

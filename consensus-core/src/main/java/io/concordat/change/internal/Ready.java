@@ -6,7 +6,9 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 
 /**
- * A member's statement that an administrator has asked for a {@link Proposal}, and that this start of it can run it.
+ * A member's statement that an administrator has asked for a {@link Proposal}, and that it can run it.
+ *
+ * @param incarnation the start that signs; after a state loss, the start that noticed the loss
  */
 public record Ready(int node, long incarnation, Bytes signature) {
     static final int LENGTH = 76;

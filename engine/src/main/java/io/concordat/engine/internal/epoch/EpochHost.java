@@ -44,7 +44,7 @@ public interface EpochHost {
     /** The checks of a start that {@link #setup} leaves out, such as the heap. Called before this node signs READY. */
     default void check(Configuration next) throws StartRefused {}
 
-    /** Called before the node signs or stores anything that earlier releases cannot read. Idempotent. */
+    /** Called before the node stores a change or an epoch, which release 0.2 cannot read. Idempotent. */
     default void raiseFormat() throws IOException {}
 
     /** See {@link NodeOperations#NEW_KEY}. The private key is durable when it returns. */

@@ -69,7 +69,7 @@ public final class LogAudit {
             }
             EpochHistory origin = deciding.forGroup(group, defined == null ? 0 : defined.since());
             StoredLog log = StoredLog.open(disk, node, origin, terms.verifier());
-            slots.logIsIn(log == null ? 0 : log.history().epoch());
+            slots.logIsIn(log == null ? null : log.history(), 0);
             if (log == null) {
                 return unbegun(group, slots);
             }

@@ -35,7 +35,7 @@ final class LogOpener {
         this.owner = setup.owner();
         this.group = owner.group();
         this.slots = WatermarkSlots.open(setup.disk(), owner);
-        slots.logIsIn(setup.epoch());
+        slots.logIsIn(setup.history(), setup.incarnation());
     }
 
     OpenedLog unbegun(OwnIncarnations starts, boolean fresh) {

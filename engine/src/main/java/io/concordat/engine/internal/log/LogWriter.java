@@ -11,6 +11,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,6 +53,12 @@ public final class LogWriter {
         void failed(long ioSeq, String reason);
     }
 
+    /** Of the directory that holds the logs. */
+    public interface DataFormat {
+        /** Called before a change of the cluster is stored. Durable when it returns. */
+        void raise() throws IOException;
+    }
+
     /** One write of one replica; {@code entered} is null unless it begins an epoch. */
     private record Submission(RecordLog log, LogWrite write, Listener listener, @Nullable Entered entered) {}
 
@@ -60,6 +67,7 @@ public final class LogWriter {
     private final Loop loop;
     private final Disk disk;
     private final Clock clock;
+    private final DataFormat format;
     private final SyncTimes times = new SyncTimes();
 
     private final Object gate = new Object();
@@ -73,6 +81,9 @@ public final class LogWriter {
     private List<Submission> drain = List.of();
 
     private final Set<RecordLog> stale = new LinkedHashSet<>();
+    private final List<Runnable> awaitStale = new ArrayList<>();
+    private final List<Runnable> awaitSyncs = new ArrayList<>();
+    private boolean formatRaised;
     private int slotSyncs;
     private @Nullable Runnable afterSlots;
     private Loop.@Nullable Timer idle;
@@ -80,6 +91,11 @@ public final class LogWriter {
     private @Nullable String failure;
 
     public LogWriter(Loop loop, Disk disk, Clock clock) {
+        this(loop, disk, clock, () -> {});
+    }
+
+    public LogWriter(Loop loop, Disk disk, Clock clock, DataFormat format) {
+        this.format = format;
         this.loop = loop;
         this.disk = disk;
         this.clock = clock;
@@ -140,10 +156,48 @@ public final class LogWriter {
      * recovery, until {@link #recovered}.
      */
     public void stateLost(RecordLog log) {
+        log.slots().noticed(log.incarnation());
         changeSlots(log, () -> {
             log.slots().stateLost(true);
             return true;
         });
+    }
+
+    /**
+     * The incarnation that stands for {@code logs} in a statement of READY. If one of them has lost its state, the
+     * result waits until a restart would find the same incarnation, and would not take the peers' proofs of that loss
+     * for a further one.
+     *
+     * @param boots as for {@link #recovered}
+     */
+    public CompletableFuture<Long> incarnationForReady(List<RecordLog> logs, long boots) {
+        CompletableFuture<Long> synced = new CompletableFuture<>();
+        loop.execute(() -> {
+            List<Long> noticed = logs.stream()
+                    .filter(log -> log.slots().stateLost())
+                    .map(log -> log.slots().noticedBy())
+                    .distinct()
+                    .toList();
+            // The running incarnation is later than every loss.
+            long incarnation =
+                    noticed.size() == 1 ? noticed.get(0) : logs.get(0).incarnation();
+            if (noticed.isEmpty()) {
+                synced.complete(incarnation);
+                return;
+            }
+            for (RecordLog log : logs) {
+                if (noticed.size() > 1) {
+                    log.slots().noticed(incarnation);
+                }
+                log.slots().countOnFrom(boots);
+            }
+            stale.addAll(logs);
+            awaitStale.add(() -> synced.complete(incarnation));
+            if (drain.isEmpty()) {
+                armIdle();
+            }
+        });
+        return synced;
     }
 
     /** Stores the latest start of a peer with the next watermark. */
@@ -268,6 +322,15 @@ public final class LogWriter {
         if (failure != null) {
             return;
         }
+        if (!formatRaised && drain.stream().anyMatch(s -> StoredChanges.anyIn(s.write()))) {
+            try {
+                format.raise();
+                formatRaised = true;
+            } catch (IOException e) {
+                fail("the data format cannot be raised: " + e.getMessage(), List.of());
+                return;
+            }
+        }
         long started = clock.monotonicNanos();
         attempt(c -> disk.store().write(changes(), c), () -> {
             times.add(clock.monotonicNanos() - started);
@@ -381,6 +444,8 @@ public final class LogWriter {
     private void writeSlots() {
         List<RecordLog> logs = List.copyOf(stale);
         stale.clear();
+        awaitSyncs.addAll(awaitStale);
+        awaitStale.clear();
         disarmIdle();
         slotsWrittenAt = clock.monotonicNanos();
         slotSyncs += logs.size();
@@ -400,6 +465,8 @@ public final class LogWriter {
         if (slotSyncs > 0) {
             return;
         }
+        awaitSyncs.forEach(Runnable::run);
+        awaitSyncs.clear();
         Runnable then = afterSlots;
         afterSlots = null;
         if (then != null) {

@@ -264,6 +264,15 @@ public final class RecordLog {
         return starts;
     }
 
+    /** Whether a state loss of this log ends when it goes from epoch {@code from} into {@code next}. */
+    public boolean lossEndsIn(EpochHistory next, long from) {
+        return StateLossRule.ends(next, from, setup.self(), slots.noticedBy());
+    }
+
+    long incarnation() {
+        return setup.incarnation();
+    }
+
     WatermarkSlots slots() {
         return slots;
     }

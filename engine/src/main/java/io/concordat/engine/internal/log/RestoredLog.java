@@ -35,7 +35,7 @@ public final class RestoredLog {
         written.await("writing a restored log");
 
         WatermarkSlots slots = WatermarkSlots.open(disk, owner);
-        slots.logIsIn(history.epoch());
+        slots.logIsIn(history, 0);
         slots.start(OwnIncarnations.NONE, HardState.INITIAL, EpochRecords.firstPosition(history), null, false);
         slots.closed();
         slots.writeSynced();

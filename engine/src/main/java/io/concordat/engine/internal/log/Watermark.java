@@ -21,8 +21,8 @@ import java.util.List;
  * lost. Fills one slot of a {@link SlotFile}: magic u32, version u8, state lost and copied u8 (bits 0, 1), cluster 16,
  * group u32, node u32, sequence u64, boot counter u64, term u64, vote u32, last index u64, last term u64, last hash 32,
  * settled boot u64, number of own starts u8 and the incarnation u64 of each, file id u64, number of peers u8 and for
- * each node u32, boot counter u64, incarnation u64, signature 64, in version 2 the epoch u64, zeros, and CRC32C u32 in
- * the last four bytes, over the whole slot.
+ * each node u32, boot counter u64, incarnation u64, signature 64, the epoch u64 (0 in version 1), the start
+ * that noticed the loss u64, zeros, and CRC32C u32 in the last four bytes, over the whole slot.
  *
  * @param sequence the later of two intact slots counts
  * @param stateLost the replica has lost its state and has not recovered from its peers yet
@@ -32,6 +32,8 @@ import java.util.List;
  *     what was promised after it. 0 after a clean stop, when the directory may be moved
  * @param peers the latest start that this replica has seen of each peer: reveals a peer whose disk was rolled back
  * @param epoch to which hard state and tail belong. Terms begin at 0 in each, so the epoch is compared first
+ * @param noticedBy the incarnation that found the latest sign of the state loss. It stands for this disk in READY, so
+ *     that the statement outlives a restart. 0 without a loss, and from releases before 0.4, which ignore it
  */
 public record Watermark(
         Owner owner,
@@ -43,7 +45,8 @@ public record Watermark(
         boolean copied,
         long fileId,
         List<PeerIncarnation> peers,
-        long epoch) {
+        long epoch,
+        long noticedBy) {
     /** As many as fit a slot. In a larger group, a replica that restarts cannot detect the rollback of some peers. */
     static final int MAX_PEERS = 20;
 
@@ -63,8 +66,10 @@ public record Watermark(
     /**
      * What this says about a log in {@code logEpoch}. A log in an earlier epoch has lost a handover, and all promises
      * after it. A log in a later one has stopped between its handover and the next watermark.
+     *
+     * @param ended whether that handover has ended the state loss
      */
-    Watermark about(long logEpoch) {
+    Watermark about(long logEpoch, boolean ended) {
         boolean lost = epoch > logEpoch;
         return epoch == logEpoch
                 ? this
@@ -74,11 +79,12 @@ public record Watermark(
                         starts,
                         HardState.INITIAL,
                         LogTail.EMPTY,
-                        stateLost || lost,
-                        copied && !lost,
+                        (stateLost && !ended) || lost,
+                        copied && !ended && !lost,
                         lost ? 0 : fileId,
                         peers,
-                        logEpoch);
+                        logEpoch,
+                        ended || lost ? 0 : noticedBy);
     }
 
     Bytes encode() {
@@ -104,8 +110,10 @@ public record Watermark(
                 .u64(peer.start().boot())
                 .u64(peer.start().incarnation())
                 .raw(peer.start().signature()));
-        Bytes content =
-                out.u64(epoch).raw(Bytes.wrap(new byte[CRC_AT - out.size()])).toBytes();
+        Bytes content = out.u64(epoch)
+                .u64(noticedBy)
+                .raw(Bytes.wrap(new byte[CRC_AT - out.size()]))
+                .toBytes();
         return new ByteWriter(SlotFile.SLOT_BYTES)
                 .raw(content)
                 .u32(RecordFormat.crc(content))
@@ -137,9 +145,19 @@ public record Watermark(
             peers.add(new PeerIncarnation(
                     in.u32(), new SignedStart(in.u64(), in.u64(), in.raw(SignedStart.SIGNATURE_LENGTH))));
         }
-        long epoch = version == WITHOUT_EPOCH ? 0 : in.u64();
+
         return new Watermark(
-                owner, sequence, starts, hardState, tail, (loss & 1) != 0, (loss & 2) != 0, fileId, peers, epoch);
+                owner,
+                sequence,
+                starts,
+                hardState,
+                tail,
+                (loss & 1) != 0,
+                (loss & 2) != 0,
+                fileId,
+                peers,
+                in.u64(),
+                in.u64());
     }
 
     private static List<Long> incarnations(ByteReader in) throws MalformedException {

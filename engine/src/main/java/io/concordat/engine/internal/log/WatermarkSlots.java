@@ -3,6 +3,7 @@ package io.concordat.engine.internal.log;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.disk.Completion;
 import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.Disk;
@@ -37,6 +38,7 @@ final class WatermarkSlots {
     private boolean stateLost;
     private boolean copied;
     private boolean closed;
+    private volatile long noticedBy;
     private final TreeMap<Integer, PeerIncarnation> peers = new TreeMap<>();
 
     private WatermarkSlots(SlotFile file, Owner owner, @Nullable Watermark found, int newest) {
@@ -101,10 +103,33 @@ final class WatermarkSlots {
         return found;
     }
 
-    /** The log is in {@code logEpoch}. Called before {@link #found}. */
-    void logIsIn(long logEpoch) {
-        epoch = logEpoch;
-        found = found == null ? null : found.about(logEpoch);
+    /** The log is in the newest epoch of {@code history}, or without one in epoch 0. Called before {@link #found}. */
+    void logIsIn(@Nullable EpochHistory history, long incarnation) {
+        epoch = history == null ? 0 : history.epoch();
+        Watermark last = found;
+        if (last != null) {
+            boolean ended = history != null
+                    && last.noticedBy() != 0
+                    && StateLossRule.ends(history, last.epoch(), owner.node(), last.noticedBy());
+            last = last.about(epoch, ended);
+        }
+        found = last;
+        boolean nothingNew = last != null && last.noticedBy() != 0 && !copiedWhileRunning();
+        noticedBy = last != null && nothingNew ? last.noticedBy() : incarnation;
+    }
+
+    /** See {@link Watermark#noticedBy}. Any thread. */
+    long noticedBy() {
+        return noticedBy;
+    }
+
+    /** Any thread. Earlier statements of READY do not cover what {@code incarnation} has noticed. */
+    void noticed(long incarnation) {
+        noticedBy = incarnation;
+    }
+
+    boolean stateLost() {
+        return stateLost;
     }
 
     /** The log has entered an epoch, in which nothing is promised yet. Peers that have left make room for new ones. */
@@ -213,7 +238,8 @@ final class WatermarkSlots {
                 copied,
                 fileId,
                 List.copyOf(peers.values()),
-                epoch);
+                epoch,
+                stateLost ? noticedBy : 0);
         try {
             file.write(nextSlot, next.encode());
         } catch (IOException e) {

@@ -82,7 +82,7 @@ final class ChangeReadiness {
     }
 
     /** Fails with {@link StartRefused}, whose code is NOT_READY if the reason may pass. */
-    CompletableFuture<Ready> sign(Proposal proposal) throws StartRefused, IOException {
+    CompletableFuture<Ready> sign(Proposal proposal) throws StartRefused {
         Configuration present = groups.configuration();
         Configuration next = proposal.next();
         if (next.epoch() > present.epoch() + 1) {
@@ -96,33 +96,25 @@ final class ChangeReadiness {
         if (ChangeRules.needsAllVoters(present, next) && !proposal.unanimous()) {
             throw new StartRefused(ErrorCode.USAGE, "this change needs all voters, and does not ask for them");
         }
-        boolean oneOfTwo = next.roster().voters().size() == 2
-                && next.roster().voter(node.setup().self()).isPresent();
+
         for (GroupHost group : groups.all()) {
             String waiting = waiting(group, present);
             if (!waiting.isEmpty()) {
                 throw new StartRefused(ErrorCode.NOT_READY, "group " + group.name() + ": " + waiting);
-            }
-            // After a crash before the handover it would still be in recovery, which needs a leader without its vote.
-            if (oneOfTwo && group.conditions().all().containsKey(Condition.RECOVERY)) {
-                throw new StartRefused(
-                        ErrorCode.NOT_READY, "it must recover from its state loss before it is one of two voters");
             }
         }
         HostSetup setup = checked(next);
         if (next.groups().size() > present.groups().size()) {
             requireStatesFit(present, setup);
         }
-        groups.raiseFormat();
+
         Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
         return CompletableFuture.allOf(next.groups().stream()
                         .map(group -> tryOut(present, group, setup))
                         .toArray(CompletableFuture[]::new))
-                .thenApply(done -> proposal.sign(
-                        signer,
-                        setup.cluster(),
-                        setup.self(),
-                        node.incarnations().incarnation()));
+                .thenCompose(done -> node.writer()
+                        .incarnationForReady(groups.logs(), node.incarnations().newestAtPeers()))
+                .thenApply(incarnation -> proposal.sign(signer, setup.cluster(), setup.self(), incarnation));
     }
 
     private HostSetup checked(Configuration next) throws StartRefused {

@@ -19,7 +19,6 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -110,7 +109,11 @@ final class EpochEntry {
 
     private void begin(EpochHistory next, Source source) {
         busy = true;
-        owner.prepare(next, stateLost(), setup -> owner.post(() -> leave(next, source, setup)));
+        owner.prepare(next, stateLost() && !lossEndsIn(next), setup -> owner.post(() -> leave(next, source, setup)));
+    }
+
+    private boolean lossEndsIn(EpochHistory next) {
+        return parts.log.lossEndsIn(next, entered == null ? 0 : entered.epoch());
     }
 
     private void leave(EpochHistory next, Source source, HostSetup setup) {
@@ -137,9 +140,7 @@ final class EpochEntry {
                 "epoch %d has ended at another entry here than at %d",
                 next.epoch() - 1,
                 handover.index());
-        // An incarnation that has signed READY for this epoch cannot have voted in it before.
-        stateLost &= !Objects.equals(
-                handover.ready().get(setup.self()), parts.node.incarnations().incarnation());
+        stateLost &= !lossEndsIn(next);
 
         SnapshotMark marked = source.base() == null ? unmarkedBase() : source.base();
         List<RecordOp> ops = new ArrayList<>();

@@ -44,7 +44,7 @@ public final class HostedGroups {
     private volatile EpochHistory decided;
     private volatile Configuration configuration;
     private volatile HostSetup newest;
-    private volatile boolean formatRaised;
+
     private volatile boolean diskFull;
     private boolean closed; // under this
     private long settled; // under this
@@ -83,7 +83,7 @@ public final class HostedGroups {
                 starts,
                 logs.stream().flatMap(log -> log.peers().stream()).toList());
         Loop readLoop = runtime.newLoop("log-read");
-        LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock());
+        LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock(), epochs::raiseFormat);
         return new HostedGroups(
                 new NodeParts(
                         setup,
@@ -176,14 +176,6 @@ public final class HostedGroups {
         return group != null;
     }
 
-    /** Blocks the first time. */
-    void raiseFormat() throws IOException {
-        if (!formatRaised) {
-            node.epochs().raiseFormat();
-            formatRaised = true;
-        }
-    }
-
     /**
      * Adds the groups that begin with {@code next} or before, and records on disk that they are new here. They start
      * when group 0 has entered the epoch. So while its log is intact and in an earlier one, they have promised nothing.
@@ -254,7 +246,7 @@ public final class HostedGroups {
             node.setup().runtime().pool().execute(() -> {
                 try {
                     HostSetup setup = node.epochs().setup(Objects.requireNonNull(next.configuration()));
-                    raiseFormat();
+                    node.epochs().raiseFormat();
                     if (next.group() == 0) {
                         newest = setup;
                         addGroups(next, stateLost, () -> then.accept(setup));

@@ -127,6 +127,11 @@ public final class PeerIncarnations {
         return newestAtPeers.get();
     }
 
+    /** The highest start of this node that a peer has and this disk lacks; 0 for none. */
+    long newestAtPeers() {
+        return newestAtPeers.get();
+    }
+
     /** The incarnation of {@code node} we are or were last connected to; 0 for none. */
     long incarnationOf(int node) {
         PeerHello hello = current.get(node);

@@ -20,6 +20,7 @@ import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -52,6 +53,12 @@ public final class TestEpochs {
 
     /** {@code history} after all its voters have ended its epoch at {@code last}. */
     public static EpochHistory ended(EpochHistory history, LogTail last, Configuration next) throws MalformedException {
+        return ended(history, last, next, Map.of());
+    }
+
+    /** {@code ready}: the incarnations that have signed READY, by node. */
+    public static EpochHistory ended(EpochHistory history, LogTail last, Configuration next, Map<Integer, Long> ready)
+            throws MalformedException {
         Handover handover = new Handover(
                 history.context(history.epoch()),
                 last.index(),
@@ -59,7 +66,7 @@ public final class TestEpochs {
                 1_000,
                 next.roster(),
                 next.digest(),
-                new TreeMap<>());
+                new TreeMap<>(ready));
         TreeMap<Integer, Bytes> signatures = new TreeMap<>();
         history.roster()
                 .voters()

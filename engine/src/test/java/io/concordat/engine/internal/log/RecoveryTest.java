@@ -233,6 +233,7 @@ class RecoveryTest {
                 false,
                 0,
                 List.of(),
+                0,
                 0);
         disk.slots(0).write(0, newest.encode());
         refused(ErrorCode.STORAGE_FAILED, "entry 2 of term 1");
