@@ -4,11 +4,12 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/etcd.sh"
 build_etcd_tests
+javac -proc:none -d "$WORK/jetcd" -cp "$ETCD_TEST_CLASSPATH" "$ROOT"/acceptance/jetcd/*.java >&2 || exit 1
 spare_few_cores
 for protocol in ${PROTOCOL:-raft pbft}; do
   for workload in register lock; do
     run=$protocol-$workload
-    step "$run.out" java ${BENCH_OPTIONS:-} -cp "$ETCD_TEST_CLASSPATH" io.concordat.etcd.JetcdRun "$protocol" "$workload" kill,pause,partition \
+    step "$run.out" java ${BENCH_OPTIONS:-} -cp "$WORK/jetcd:$ETCD_TEST_CLASSPATH" JetcdRun "$protocol" "$workload" kill,pause,partition \
       "$(scaled 60 20)" "$(free_base_port)" "$STATE/$run" 2> "$STATE/$run.log" || exit 1
     tail -n 1 "$STATE/$run.out" | jq -c '{workload, protocol, valid, reasons, ok, unknown, nemeses, eventsPerWatcher, resumes}' > "$STATE/$run.json"
     expect "$run is valid" jq -e '.valid == true' "$STATE/$run.json"

@@ -1,5 +1,3 @@
-package io.concordat.etcd;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.nemesis.Nemeses;

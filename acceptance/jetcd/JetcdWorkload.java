@@ -1,5 +1,3 @@
-package io.concordat.etcd;
-
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.jepsen.model.Counter;
 import io.concordat.jepsen.model.Model;

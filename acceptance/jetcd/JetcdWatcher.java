@@ -1,5 +1,3 @@
-package io.concordat.etcd;
-
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
