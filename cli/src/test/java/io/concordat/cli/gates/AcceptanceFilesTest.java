@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The acceptance scripts run rarely, so the build checks what would break them unnoticed. */
 class AcceptanceFilesTest {
     private static final Path ACCEPTANCE = SourceTree.root().resolve("acceptance");
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z0-9-]+)` \\| [0-9.]+ \\|");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z0-9-]+)` \\| ([0-9.]+) \\|");
     private static final Pattern CITED = Pattern.compile("acceptance/(?:run +([a-z][a-z0-9-]*)|([a-z0-9-]+)\\.sh)");
 
     @Test
@@ -27,6 +27,15 @@ class AcceptanceFilesTest {
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(indexed)
                 .allMatch(Files::isExecutable);
+    }
+
+    @Test
+    void everyScaleIsOneThatTheScriptsAccept() {
+        assertThat(ROW.matcher(SourceTree.read(ACCEPTANCE.resolve("README.md"))).results())
+                .isNotEmpty()
+                .allSatisfy(row -> assertThat(Double.parseDouble(row.group(2)))
+                        .as("the scale of %s", row.group(1))
+                        .isBetween(0.01, 1.0));
     }
 
     @Test
