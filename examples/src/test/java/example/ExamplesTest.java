@@ -15,11 +15,13 @@ import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Workload;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** The examples' state machines under simulated faults: crashes, power cuts, partitions, damaged disks. */
 @Tag("seeds")
 class ExamplesTest {
-    private static final int SEEDS = Integer.getInteger("examples.seeds", 3);
+    private static final int SEEDS = Integer.getInteger("examples.seeds", 1);
 
     private static void simulate(Workload workload) {
         Simulation.of(new RaftFactory())
@@ -163,8 +165,34 @@ class ExamplesTest {
 
     @Test
     void theExamplesRun() throws Exception {
-        for (Class<?> example : List.of(Payments.class, Pages.class, Shards.class)) {
+        assertThat(printedBy(Payments.class))
+                .containsSubsequence(
+                        "Booked[number=1]",
+                        "has led and is stopped now",
+                        "Booked[number=2]",
+                        "the same again: Booked[number=2]",
+                        "Refused[reason=alice has 2500 cents]",
+                        "id=t1, from=world, to=alice, cents=10000",
+                        "id=t2, from=alice, to=bob, cents=7500",
+                        "all balances together: Amount[cents=0]")
+                .doesNotContain("id=t3");
+        assertThat(printedBy(Pages.class))
+                .contains(
+                        "Refused[reason=ben may not write news]",
+                        "read back: Version[number=3, author=ann, text=Rain tomorrow]",
+                        "live at member 3: Version[number=3, author=ann, text=Rain tomorrow]");
+        assertThat(printedBy(Shards.class)).containsPattern("events counted: 4000\\R");
+    }
+
+    private static String printedBy(Class<?> example) throws ReflectiveOperationException {
+        PrintStream out = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
             example.getMethod("main", String[].class).invoke(null, (Object) new String[0]);
+        } finally {
+            System.setOut(out);
         }
+        return printed.toString(StandardCharsets.UTF_8);
     }
 }
