@@ -8,12 +8,13 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Finds runs of free ports on loopback, below 32768: above, the kernel gives ports to outgoing connections, and a node
- * that restarts could find its port taken.
+ * that restarts could find its port taken. Processes that run side by side get different ports.
  */
 public final class PortAllocator {
     private static final int LOWEST = 10_000;
     private static final int HIGHEST = 32_000;
-    private static final int TRIES = 200;
+    private static final int TRIES = 400;
+    private static final PortClaims CLAIMS = new PortClaims();
 
     /** Runs follow each other, because the ports of the last one may not be bound yet. */
     private static int next = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
@@ -25,7 +26,9 @@ public final class PortAllocator {
         for (int i = 0; i < TRIES; i++) {
             int base = next + count <= HIGHEST ? next : LOWEST;
             next = base + count;
-            if (allFree(base, count)) {
+            if (!CLAIMS.claim(base, count)) {
+                next = PortClaims.nextBlock(base);
+            } else if (allFree(base, count)) {
                 return base;
             }
         }
