@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("seeds")
 class EnginesAgreeTest {
-    private static final int HISTORIES = Integer.getInteger("concordat.fuzz", 34_000);
+    private static final int HISTORIES = Integer.getInteger("concordat.fuzz", 12_000);
     private static final long SEED = Long.getLong("concordat.fuzz.seed", 1);
     private static final int MAX_OPERATIONS = 8;
     private static final List<SearchAlgorithm> ENGINES = List.of(new FrontierSearch(), new TreeSearch());

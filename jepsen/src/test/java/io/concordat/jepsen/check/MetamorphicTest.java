@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Changes to a history of which it is known what they do to the verdict, on histories too long for brute force. */
+@Tag("seeds")
 class MetamorphicTest {
-    private static final int HISTORIES = 60;
+    private static final int HISTORIES = Boolean.getBoolean("concordat.nightly") ? 60 : 12;
 
     static Stream<String> models() {
         return Models.NAMES.stream();

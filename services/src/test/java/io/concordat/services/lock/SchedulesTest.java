@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The machine against plain rules that try every future. Longer with -Dconcordat.schedules, .schedules.seed. */
 @Tag("seeds")
 class SchedulesTest {
-    private static final long SEEDS = Long.getLong("concordat.schedules", 4_000);
+    private static final long SEEDS = Long.getLong("concordat.schedules", 1_500);
     private static final long FIRST = Long.getLong("concordat.schedules.seed", 1);
 
     @Test

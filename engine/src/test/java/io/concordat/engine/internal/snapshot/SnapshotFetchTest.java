@@ -12,6 +12,7 @@ import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.snapshot.SnapshotFetch.Context;
+import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark;
@@ -35,7 +36,10 @@ import org.junit.jupiter.api.Test;
 class SnapshotFetchTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final MerkleState state = States.withGroupFacts(50, States.of(1, 30_000, 400));
+    private static final FrozenState CONTENT =
+            States.withGroupFacts(50, States.of(1, 30_000, 400)).freeze();
+
+    private final MerkleState state = new MerkleState(CONTENT);
     private final InMemoryFolder mine = new InMemoryFolder();
     private final Map<Integer, Source> sources = new TreeMap<>();
     private Manifest wanted = source(2);

@@ -71,8 +71,10 @@ class RangesTest {
             boolean reversed = random.nextBoolean();
             int limit = random.nextBoolean() ? random.nextInt(40) : Integer.MAX_VALUE;
             List<Bytes> expected = new ArrayList<>();
+            Bytes beginning = Bytes.concat(scope, prefix);
             for (Bytes full : all) {
-                if (full.toHex().startsWith(scope.toHex() + prefix.toHex())) {
+                if (full.length() >= beginning.length()
+                        && full.slice(0, beginning.length()).equals(beginning)) {
                     Bytes key = full.slice(scope.length(), full.length() - scope.length());
                     if (key.compareTo(low) >= (open ? 1 : 0)
                             && (high == null || high.compareTo(key) >= (open ? 1 : 0))) {
