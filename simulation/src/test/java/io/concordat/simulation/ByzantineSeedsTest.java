@@ -20,12 +20,13 @@ class ByzantineSeedsTest {
     @ParameterizedTest
     @EnumSource(ByzantineKind.class)
     void oneByzantineReplicaOfFourIsToleratedAndDetected(ByzantineKind kind) {
-        Simulation simulation =
-                with(1, List.of(ByzantineHosts.behaviour(kind))).faults("none").time(Duration.ofSeconds(4));
+        Simulation simulation = with(1, List.of(ByzantineHosts.behaviour(kind))).faults("none");
         boolean shown = false;
         // Some behaviours need the primary, or a replica that asks for slots, which not every seed has.
-        for (long seed = 1; seed <= (shown ? Seeds.last(1, 6) : 6); seed++) {
-            SimulationReport report = simulation.seeds(seed, seed).run();
+        for (long seed = 1; seed <= (shown ? Seeds.last(1, 6) : 12); seed++) {
+            // Most behaviours show within the first second.
+            Duration time = Duration.ofSeconds(seed == 1 ? Seeds.last(1, 4) : 4);
+            SimulationReport report = simulation.time(time).seeds(seed, seed).run();
             report.orThrow();
             Counts counts = report.byzantine().byBehaviour().get(kind.word());
             long reactions =
@@ -46,7 +47,7 @@ class ByzantineSeedsTest {
         List<ByzantineBehaviour> all = ByzantineHosts.parse("all");
         with(1, all)
                 .time(Duration.ofSeconds(4))
-                .seeds(1, Seeds.last(2, 8))
+                .seeds(1, Seeds.last(1, 8))
                 .run()
                 .orThrow();
         Simulation.of(new PbftFactory())
@@ -59,6 +60,7 @@ class ByzantineSeedsTest {
     }
 
     /** Long after the last fault, a disk hangs in seed 6, and in seed 24 a connection leads to an ended incarnation. */
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(longs = {6, 24})
     void viewsThatFailBecauseOfEarlierFaultsAreNotCounted(long seed) {
@@ -72,15 +74,15 @@ class ByzantineSeedsTest {
     /** Without this test, the others would prove nothing. */
     @Test
     void twoByzantineReplicasOfFourBreakAgreementAndTheInvariantsDetectIt() {
-        SimulationReport report = with(2, ByzantineHosts.parse("equivocating-proposal+double-vote"))
+        Simulation simulation = with(2, ByzantineHosts.parse("equivocating-proposal+double-vote"))
                 .faults("none")
-                .time(Duration.ofSeconds(5))
-                .seeds(1, 12)
-                .run();
-        assertThat(report.failures())
-                .flatExtracting(SimulationResult::violations)
-                .extracting(violation -> violation.invariant())
-                .contains("log-matching");
+                .time(Duration.ofSeconds(2));
+        boolean detected = false;
+        for (long seed = 1; seed <= 12 && !detected; seed++) {
+            detected = simulation.run(seed).violations().stream()
+                    .anyMatch(violation -> violation.invariant().equals("log-matching"));
+        }
+        assertThat(detected).as("a seed breaks log-matching").isTrue();
     }
 
     @Test

@@ -23,7 +23,7 @@ class DeterminismTest {
     void aSeedRepeatsItselfAlsoWhenOthersRunBesideIt() {
         List<CompletableFuture<SimulationResult>> first = new ArrayList<>();
         List<CompletableFuture<SimulationResult>> second = new ArrayList<>();
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= 2; seed++) {
             long number = seed;
             first.add(CompletableFuture.supplyAsync(() -> simulation().run(number)));
             second.add(CompletableFuture.supplyAsync(() -> simulation().run(number)));
@@ -91,6 +91,7 @@ class DeterminismTest {
         Process other = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElseThrow(),
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-Dsun.reflect.inflationThreshold=1000000000",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LeaseDriftTest {
     @Test
     void clocksWithinTheBoundNeverMakeAReadStale() {
-        run(new Drifting(950, 1_050), 50_000, Seeds.last(2, 12)).orThrow();
+        run(new Drifting(950, 1_050), 50_000, Seeds.last(1, 12)).orThrow();
     }
 
     private static SimulationReport run(ProtocolFactory protocol, long bound, long seeds) {

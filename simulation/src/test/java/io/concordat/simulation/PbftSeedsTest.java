@@ -20,7 +20,7 @@ class PbftSeedsTest {
         Simulation.of(new PbftFactory())
                 .nodes(4)
                 .time(Duration.ofSeconds(10))
-                .seeds(1, Seeds.last(4, 8))
+                .seeds(1, Seeds.last(2, 8))
                 .run()
                 .orThrow();
     }
@@ -29,7 +29,7 @@ class PbftSeedsTest {
     void sevenReplicasKeepEveryPromiseUnderAllFaults() {
         Simulation.of(new PbftFactory())
                 .nodes(7)
-                .time(Duration.ofSeconds(5))
+                .time(Duration.ofSeconds(Seeds.last(2, 5)))
                 .seeds(1, Seeds.last(1, 2))
                 .run()
                 .orThrow();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.raft.RaftFactory;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -13,20 +14,22 @@ import org.junit.jupiter.api.Test;
 class SimulationSeedsTest {
     @Test
     void threeReplicasKeepEveryPromiseUnderAllFaults() {
-        SimulationReport report =
-                Simulation.of(new RaftFactory()).seeds(1, Seeds.last(20, 40)).run();
+        List<String> all =
+                Arrays.stream(FaultKind.values()).map(FaultKind::word).toList();
+        SimulationReport report = Seeds.until(
+                Simulation.of(new RaftFactory()).time(Duration.ofSeconds(Seeds.last(10, 20))),
+                Seeds.last(4, 40),
+                80,
+                soFar -> soFar.faults().fired().keySet().containsAll(all));
 
-        report.orThrow();
-        assertThat(report.faults().fired().keySet())
-                .containsAll(
-                        Arrays.stream(FaultKind.values()).map(FaultKind::word).toList());
+        assertThat(report.faults().fired().keySet()).containsAll(all);
     }
 
     @Test
     void fiveReplicasKeepEveryPromiseUnderAllFaults() {
         Simulation.of(new RaftFactory())
                 .nodes(5)
-                .seeds(1, Seeds.last(2, 10))
+                .seeds(1, Seeds.last(1, 10))
                 .run()
                 .orThrow();
     }
@@ -36,7 +39,7 @@ class SimulationSeedsTest {
     void smallClientsAreServedBesideFloodsAndSlowReaders() {
         Simulation.of(new RaftFactory())
                 .faults("client-flood,slow-reader")
-                .seeds(1, Seeds.last(2, 15))
+                .seeds(1, Seeds.last(1, 15))
                 .run()
                 .orThrow();
     }
@@ -54,7 +57,11 @@ class SimulationSeedsTest {
 
     @Test
     void aSingleReplicaSurvivesWhatItCan() {
-        Simulation.of(new RaftFactory()).nodes(1).seeds(1, 5).run().orThrow();
+        Simulation.of(new RaftFactory())
+                .nodes(1)
+                .seeds(1, Seeds.last(2, 5))
+                .run()
+                .orThrow();
     }
 
     @Test

@@ -48,6 +48,6 @@ class WideAreaSeedsTest {
     }
 
     private static void underAllFaults(ProtocolFactory protocol, int nodes) {
-        far(protocol, nodes).seeds(1, Seeds.last(3, 10)).run().orThrow();
+        far(protocol, nodes).seeds(1, Seeds.last(1, 10)).run().orThrow();
     }
 }

@@ -14,6 +14,7 @@ import io.concordat.services.lock.LockMessages.LockReply;
 import io.concordat.services.lock.state.Locks;
 import io.concordat.simulation.FaultyMachine;
 import io.concordat.simulation.Simulation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -161,6 +162,7 @@ class BrokenLocksTest {
                             LockSimulationTest::command,
                             LockSimulationTest::query)
                     .faults("none")
+                    .time(Duration.ofSeconds(4))
                     .seeds(seed, seed)
                     .run();
         }

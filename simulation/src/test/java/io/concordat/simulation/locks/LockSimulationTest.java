@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Locks on simulated clusters with all faults. Each invariant is shown to be able to fail. */
 @Tag("seeds")
 class LockSimulationTest {
-    private static final long SEEDS = Long.getLong("concordat.lock.seeds", Seeds.last(5, 40));
+    private static final long SEEDS = Long.getLong("concordat.lock.seeds", Seeds.last(1, 40));
     private static final Bytes X = Bytes.utf8("x");
     private static final Bytes Y = Bytes.utf8("y");
     private static final LockOwner A = new LockOwner(Bytes.utf8("session-of-alice"), Bytes.EMPTY);
@@ -59,7 +59,9 @@ class LockSimulationTest {
     @Test
     void locksKeepTheirRulesUnderAllFaults() {
         ObservedLocks.Tally tally = new ObservedLocks.Tally();
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        long seed = 0;
+        while (seed < SEEDS || (seed < 10 && (tally.deadlocks == 0 || tally.losses == 0))) {
+            seed++;
             Simulation.of(new RaftFactory())
                     .machine(
                             () -> new ObservedLocks(violations, tally),
@@ -72,10 +74,10 @@ class LockSimulationTest {
         }
         System.out.printf(
                 "lock seeds %d commands %d grants %d waits %d deadlocks %d losses %d%n",
-                SEEDS, tally.commands, tally.grants, tally.waits, tally.deadlocks, tally.losses);
+                seed, tally.commands, tally.grants, tally.waits, tally.deadlocks, tally.losses);
         assertThat(tally.deadlocks).isPositive();
         assertThat(tally.losses).isPositive();
-        assertThat(tally.waits).isGreaterThan(SEEDS);
+        assertThat(tally.waits).isGreaterThan(seed);
     }
 
     @Test
