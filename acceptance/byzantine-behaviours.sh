@@ -8,7 +8,7 @@ SEEDS=$(scaled 50 2)
 KINDS="equivocating-proposal double-vote equivocating-view-change silent selectively-silent slow-primary
   forged-signature foreign-key replay wrong-digest wrong-checkpoint false-transfer garbage malformed-lengths flood
   far-future censor colluding-client false-replies state-loss mutation
-  false-hello false-clock hidden-certificate old-bundles false-events useless-proofs stale-answers"
+  false-hello false-clock hidden-certificate old-bundles false-events useless-proofs stale-answers forged-handover"
 EVIDENCE=" equivocating-proposal double-vote equivocating-view-change wrong-checkpoint "
 OVERCOME=" silent selectively-silent slow-primary censor false-replies state-loss false-hello hidden-certificate old-bundles false-events stale-answers "
 

@@ -10,11 +10,13 @@ import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.ByzantineBehaviour.Scope;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
+import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Which replicas of one simulation are Byzantine, how they behave, and what the correct ones did about it. */
 final class ByzantineAssignment {
@@ -24,8 +26,13 @@ final class ByzantineAssignment {
     static final long COMMANDS_PER_CLIENT = 1_000_000_000L;
 
     private static final int FIRST_PERCENT = 40;
+    private static final double FORGING = 0.6;
 
     private final TreeMap<Integer, ByzantineBehaviour> behaviours = new TreeMap<>();
+
+    /** Those that also forge handovers. */
+    private final TreeMap<Integer, ByzantineBehaviour> forgers = new TreeMap<>();
+
     private final ByzantineTally tally = new ByzantineTally();
     private final RandomSource random;
     private final SimulationPlan plan;
@@ -58,6 +65,11 @@ final class ByzantineAssignment {
         ByzantineBehaviour behaviour = plan.behaviours.get(random.below(plan.behaviours.size()));
         behaviours.put(node, behaviour.begin(scope(node)));
         tally.count(behaviour.name(), Counts.ZERO);
+        // A seed has few handovers, so as one choice among thirty the forger would meet hardly any.
+        plan.behaviours.stream()
+                .filter(other -> other.name().equals(ByzantineKind.FORGED_HANDOVER.word()))
+                .filter(forger -> !forger.equals(behaviour) && !plan.changes.isEmpty() && random.chance(FORGING))
+                .forEach(forger -> forgers.put(node, forger.begin(scope(node))));
     }
 
     /** A new member of {@code roster} takes the place of a Byzantine one that was removed. */
@@ -111,12 +123,15 @@ final class ByzantineAssignment {
 
     /** What {@code node} runs. */
     HostSetup host(int node, HostSetup correct) {
-        ByzantineBehaviour behaviour = behaviours.get(node);
+        return with(forgers.get(node), with(behaviours.get(node), correct));
+    }
+
+    private HostSetup with(@Nullable ByzantineBehaviour behaviour, HostSetup setup) {
         return behaviour == null
-                ? correct
+                ? setup
                 : behaviour.apply(
-                        correct,
-                        () -> count(node, Counts.DEVIATED),
+                        setup,
+                        () -> tally.count(behaviour.name(), Counts.DEVIATED),
                         new ColludingClient(plan.signatures.signer(colludingClient()), this::command));
     }
 

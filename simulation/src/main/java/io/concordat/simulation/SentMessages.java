@@ -55,7 +55,10 @@ final class SentMessages {
     private void audit(Envelope envelope, ObservedEpoch epoch) throws MalformedException, BadSignatureException {
         long synced = monitor.image().epoch();
         if (envelope.kind() >= EpochMessage.FIRST_KIND) {
-            if (epoch.decode(envelope) instanceof EpochMessage.Ended ended) {
+            Message message = epoch.decode(envelope);
+            if (message instanceof EpochMessage.Epochs epochs) {
+                world.certificates.holds(node, monitor.group(), epochs.update());
+            } else if (message instanceof EpochMessage.Ended ended) {
                 world.decisions.signs(node, monitor.group(), ended.epoch(), monitor.image());
                 monitor.signed();
             }

@@ -90,7 +90,7 @@ final class SimulatedEpochs {
         if (cluster.byzantine.contains(node.number)) {
             return;
         }
-        history.certificates().forEach(each -> cluster.decisions.certified(node.number, each.handover()));
+        cluster.certificates.holds(node.number, SimulatedWorld.GROUP, history.whole());
         histories.putIfAbsent(history.epoch(), history);
         for (ClusterMember member : history.roster().members()) {
             if (member.node() > lastJoined) {

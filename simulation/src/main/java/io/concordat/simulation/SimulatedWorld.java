@@ -16,6 +16,7 @@ import io.concordat.services.ServiceCatalog.CounterProvider;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.Services;
 import io.concordat.simulation.SimulationReport.FaultTally;
+import io.concordat.simulation.internal.invariants.CertificateInvariants;
 import io.concordat.simulation.internal.invariants.Checks;
 import io.concordat.simulation.internal.invariants.EpochInvariants;
 import io.concordat.simulation.internal.invariants.Invariants;
@@ -47,6 +48,7 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
     final Tracer tracer;
     final ByzantineAssignment byzantine;
     final EpochInvariants decisions;
+    final CertificateInvariants certificates;
     /** Of group 0. */
     final Invariants invariants;
 
@@ -78,6 +80,7 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
         this.context = new GroupContext(Bytes.wrap(new byte[GroupContext.CLUSTER_ID_LENGTH]), GROUP, 0);
         Checks checks = new Checks(time::now);
         this.decisions = new EpochInvariants(checks, context.cluster(), plan.signatures.verifier(), this::first);
+        this.certificates = new CertificateInvariants(checks, decisions, plan.signatures.verifier());
         for (int group = 0; group < (changes.any() ? Machines.GROUPS : 1); group++) {
             groups.add(new Invariants(checks, time::now, plan.workload.model().get()));
         }

@@ -159,7 +159,7 @@ public final class SimCommand extends ResultCommand {
             names = "--byzantine",
             paramLabel = "all|LIST",
             description = {
-                "Byzantine replicas (pbft only): each does one of these, by name or as B1..B29;",
+                "Byzantine replicas (pbft only): each does one of these, by name or as B1..B30;",
                 "A+B is one replica that does both.",
                 "See docs/understand/simulator.md."
             })

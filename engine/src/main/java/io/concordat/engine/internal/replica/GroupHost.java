@@ -409,6 +409,7 @@ public final class GroupHost {
 
         @Override
         public void forged(int node, String what) {
+            parts.node.setup().facts().refused(node, "forged");
             parts.peers.byzantine(new Effect.ReportByzantine(node, "sends " + what));
         }
     }

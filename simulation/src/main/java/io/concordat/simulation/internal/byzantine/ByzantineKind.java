@@ -74,7 +74,8 @@ public enum ByzantineKind {
     USELESS_PROOFS("B27", Reaction.REFUSED, UselessProofs::new),
     /** The general adversary: any field of any message, without a plan. */
     ANY_FIELD("B28", Reaction.REFUSED, AnyFieldAdversary::new),
-    STALE_ANSWERS("B29", Reaction.OVERCOME, StaleAnswers::new);
+    STALE_ANSWERS("B29", Reaction.OVERCOME, StaleAnswers::new),
+    FORGED_HANDOVER("B30", Reaction.REFUSED, ForgedHandover::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.byzantine;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
@@ -10,6 +11,7 @@ import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.crypto.wire.EnvelopeWire.EnvelopeHeader;
+import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;
 import io.concordat.engine.internal.epoch.EpochCodec;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.EpochMessage.Entries;
@@ -34,6 +36,21 @@ record EngineMessages(Envelope.Route route, Signer signer) implements MessageFie
                         header.getReceiver(),
                         header.getReceiverIncarnation()),
                 signer);
+    }
+
+    /** Null unless the frame holds an envelope of a group. */
+    static @Nullable EngineMessages along(Frame frame, Signer signer) {
+        try {
+            SignedHeader outer = SignedHeader.parseFrom(frame.header().toArray());
+            EnvelopeHeader header = EnvelopeHeader.parseFrom(outer.getHeader());
+            boolean whole = header.getCluster().size() == GroupContext.CLUSTER_ID_LENGTH
+                    && header.getGroup() >= 0
+                    && header.getGroup() < Integer.MAX_VALUE // that of shared heartbeats
+                    && header.getEpoch() >= 0;
+            return whole ? along(header, signer) : null;
+        } catch (InvalidProtocolBufferException e) {
+            return null;
+        }
     }
 
     /** Null for messages of the protocol, which are changed before they are encoded. */
