@@ -11,6 +11,8 @@ module io.concordat.services {
     exports io.concordat.services.lock.client;
     exports io.concordat.services.counter.state to
             io.concordat.simulation;
+    exports io.concordat.services.limiter.internal to
+            io.concordat.simulation;
     exports io.concordat.services.limiter.state to
             io.concordat.simulation;
     exports io.concordat.services.lock.state to

@@ -81,6 +81,9 @@ final class FaultInjector {
         }
         if (changes != null) {
             changes.begin();
+            if (cluster.plan.lateRollbacks && cluster.plan.faults.contains(FaultKind.ROLLBACK)) {
+                context.next(schedule.split(), new LateRollbacks(context, storage)::begin);
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.services.Services;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
+import io.concordat.simulation.internal.machines.IntendedFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -42,16 +43,13 @@ final class ObservedMachine implements StateMachine {
     private final ReplicaMonitor monitor;
     private final Invariants invariants;
     private final int node;
-    private long index;
-    private int offset;
-    private long timerNanos;
-    private int timers;
+    private CallReports reports;
     private StateMachine machine;
     private final @Nullable Services services;
     private final int build;
     private final long epoch;
     private @Nullable KeyedState counters;
-    private boolean called;
+    private Bytes lastCommand = Bytes.EMPTY;
 
     /**
      * @param build above 0 it has other services or, without services, counts its calls in the state
@@ -67,13 +65,14 @@ final class ObservedMachine implements StateMachine {
         this.monitor = monitor;
         this.invariants = monitor.invariants();
         this.node = monitor.node();
+        this.reports = new CallReports(invariants);
     }
 
     @Override
     public void open(KeyedState state) {
-        called = false;
+        reports = Objects.requireNonNullElseGet(monitor.unfinishedBatch, () -> new CallReports(invariants));
+        monitor.unfinishedBatch = null;
         machine = invariants.machine.watch(node, source.get(), epoch > 0);
-        timerNanos = -1;
         machine.open(state.scoped(MACHINE));
         counters = state.scoped(COUNTERS);
         if (services != null) {
@@ -103,8 +102,8 @@ final class ObservedMachine implements StateMachine {
 
     /** Begins each call that may write. */
     private void enter(long clusterNanos) {
-        if (!called) {
-            called = true;
+        reports.lastCallStands();
+        if (reports.begins()) {
             invariants.execution.opened(node, CommandPosition.indexOf(stored(LAST_COMMAND, 0)));
             invariants.clients.opened(node, stored(LAST_TIME, -1));
         }
@@ -115,7 +114,8 @@ final class ObservedMachine implements StateMachine {
 
     /** Two replicas that execute one call under different versions have different states from then on. */
     private void count(String call) {
-        if (build > 0 && services == null) {
+        if (services == null) {
+            // Also in build 0: a full state would refuse every command that adds this key.
             Bytes key = Bytes.utf8(call);
             store(key, stored(key, 0) + build);
         }
@@ -123,14 +123,12 @@ final class ObservedMachine implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
-        if (command.index() != index) {
-            index = command.index();
-            offset = 0;
-        }
-        CommandPosition position = new CommandPosition(index, offset++);
+        long index = command.index();
         long id = id(command.bytes());
         Bytes inner = withoutId(command.bytes());
         enter(command.clusterNanos());
+        CommandPosition position = reports.executes(command);
+        lastCommand = command.bytes();
         monitor.executes(epoch, index, command.clientKey());
         invariants.execution.follows(node, stored(LAST_COMMAND, 0), position);
         store(LAST_COMMAND, position.order());
@@ -142,13 +140,19 @@ final class ObservedMachine implements StateMachine {
             return reply;
         }
         if (!monitor.hostile(command.clientKey())) {
-            invariants.clients.ran(id, position);
+            reports.effect(() -> invariants.clients.ran(id, position));
         }
         count("apply");
-        Bytes reply = machine.apply(new InnerCommand(command, inner));
+        Bytes reply;
+        try {
+            reply = machine.apply(new InnerCommand(command, inner));
+        } catch (IntendedFailure e) {
+            invariants.execution.result(node, position, inner, command.clusterNanos(), Bytes.utf8("failed"));
+            throw e;
+        }
         invariants.execution.result(node, position, inner, command.clusterNanos(), reply);
         invariants.clients.batchTime(index, command.clusterNanos());
-        monitor.executed(position, id, inner, reply);
+        reports.effect(() -> monitor.executed(position, id, inner, reply));
         return new ByteWriter(12 + reply.length())
                 .u64(index)
                 .u32(position.offset())
@@ -178,14 +182,20 @@ final class ObservedMachine implements StateMachine {
         return machine.onlyAdds(withoutId(command));
     }
 
+    /** The engine asks only when it undoes the command. */
     @Override
     public boolean keyedOnly(Bytes command) {
+        reports.lastCallIsUndone();
         return forMachine(command) && machine.keyedOnly(withoutId(command));
     }
 
     @Override
     public boolean rolledBack() {
-        return machine.rolledBack() && (services == null || services.rolledBack());
+        reports.lastCallIsUndone();
+        boolean staysInUse =
+                (services == null || forMachine(lastCommand)) ? machine.rolledBack() : services.rolledBack();
+        monitor.unfinishedBatch = staysInUse ? null : reports;
+        return staysInUse;
     }
 
     /** A query has no id in front. */
@@ -202,6 +212,7 @@ final class ObservedMachine implements StateMachine {
 
     @Override
     public void settled(long settledIndex, long clusterNanos) {
+        reports.lastCallStands();
         machine.settled(settledIndex, clusterNanos);
     }
 
@@ -230,9 +241,7 @@ final class ObservedMachine implements StateMachine {
             return;
         }
         machine.expire(new InnerExpiry(due));
-        timers = due.clusterNanos() == timerNanos ? timers + 1 : 1;
-        timerNanos = due.clusterNanos();
-        invariants.clients.expired(timerNanos, timers);
+        reports.expired(due.clusterNanos());
     }
 
     @Override
@@ -293,7 +302,8 @@ final class ObservedMachine implements StateMachine {
 
         @Override
         public void emit(Bytes session, Bytes event) {
-            invariants.clients.emitted(node, session, event, clusterNanos());
+            long clusterNanos = clusterNanos();
+            reports.effect(() -> invariants.clients.emitted(node, session, event, clusterNanos));
             outer.emit(session, event);
         }
     }

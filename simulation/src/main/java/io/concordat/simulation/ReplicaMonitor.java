@@ -48,6 +48,11 @@ final class ReplicaMonitor implements DiskImage.Listener {
     static final long NEVER = Long.MIN_VALUE / 2;
 
     final SentMessages messages;
+
+    /** From the moment when a state machine gives up after an undone call, until its successor is opened. */
+    @Nullable
+    CallReports unfinishedBatch;
+
     private final int node;
     private final int group;
     private final SimulatedWorld world;

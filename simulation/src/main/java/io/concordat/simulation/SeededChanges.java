@@ -31,9 +31,11 @@ record SeededChanges(List<ChangeKind> kinds, int groups, boolean idleGroups, int
         kinds = kinds.isEmpty() ? allowed : kinds;
         return new SeededChanges(
                 kinds,
-                random.chance(0.4) ? 2 : 1,
+                plan.oneElectionTurn ? Machines.GROUPS : random.chance(0.4) ? 2 : 1,
                 random.chance(0.4),
-                kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5) ? Revisions.OLDEST : Revisions.NEWEST);
+                kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5)
+                        ? Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST)
+                        : Revisions.NEWEST);
     }
 
     boolean any() {

@@ -10,6 +10,7 @@ import io.concordat.client.ClusterClient;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.internal.SimulatedLimiterClient;
 import io.concordat.simulation.internal.SimulatedServiceClient;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
@@ -62,6 +63,7 @@ final class SimulatedClient {
     private long timeToLive;
     private long pausedUntil;
     private @Nullable SimulatedServiceClient services;
+    private @Nullable SimulatedLimiterClient limiter;
     private boolean opening;
     private boolean quiet;
     private boolean rests;
@@ -173,6 +175,7 @@ final class SimulatedClient {
         if (cluster.services && group == SimulatedCluster.GROUP) {
             services = new SimulatedServiceClient(
                     client, next.toString(), cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT), invariants.locks);
+            limiter = cluster.plan.limiter ? new SimulatedLimiterClient(client, invariants.rates) : null;
         }
         tick();
     }
@@ -245,6 +248,9 @@ final class SimulatedClient {
             tick();
             if (services != null) {
                 services.step(quiet || rests, session);
+            }
+            if (limiter != null) {
+                limiter.step(quiet || rests, session);
             }
             if (!quiet && !rests && inFlight < MAX_IN_FLIGHT) {
                 act();

@@ -32,6 +32,8 @@ final class SimulatedCluster extends SimulatedWorld implements NetworkObserver {
 
     private BiConsumer<SimulatedNode, HandoverStep> stepListener = (node, step) -> {};
 
+    private final List<BiConsumer<SimulatedNode, HandoverStep>> stepWatchers = new ArrayList<>();
+
     SimulatedCluster(SimulationPlan plan, long seed) {
         super(plan, seed);
         network.observe(this);
@@ -105,8 +107,14 @@ final class SimulatedCluster extends SimulatedWorld implements NetworkObserver {
         stepListener = listener;
     }
 
+    /** Unlike {@link #onHandoverStep}, it replaces no other listener. */
+    void watchHandoverSteps(BiConsumer<SimulatedNode, HandoverStep> watcher) {
+        stepWatchers.add(watcher);
+    }
+
     @Override
     void reached(int node, HandoverStep step) {
+        find(node).ifPresent(found -> stepWatchers.forEach(watcher -> watcher.accept(found, step)));
         find(node).ifPresent(found -> stepListener.accept(found, step));
     }
 

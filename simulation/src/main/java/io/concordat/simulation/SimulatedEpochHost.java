@@ -144,6 +144,11 @@ final class SimulatedEpochHost implements EpochHost {
     }
 
     @Override
+    public int electionTurns() {
+        return world.plan.oneElectionTurn ? 1 : ELECTION_TURNS;
+    }
+
+    @Override
     public Bytes newKey() {
         incarnation.effect();
         return node.files.spareKey();

@@ -13,6 +13,7 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.services.ServiceCatalog;
 import io.concordat.services.ServiceCatalog.CounterProvider;
+import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.Services;
 import io.concordat.simulation.SimulationReport.FaultTally;
@@ -125,9 +126,15 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
     /** The services of group 0 in {@code configuration}, or null. Every build but the first has the counters. */
     @Nullable
     Services newServices(Configuration configuration, int build) {
-        List<String> names = build > 0 ? List.of(LockProvider.NAME, CounterProvider.NAME) : List.of(LockProvider.NAME);
+        List<String> names = new ArrayList<>(List.of(LockProvider.NAME));
+        if (build > 0) {
+            names.add(CounterProvider.NAME);
+        }
+        if (plan.limiter) {
+            names.add(LimiterProvider.NAME);
+        }
         return services
-                ? new ServiceCatalog(List.of(new LockProvider(), new CounterProvider()))
+                ? new ServiceCatalog(List.of(new LockProvider(), new CounterProvider(), new LimiterProvider()))
                         .mount(names, Configurations.limits(configuration, limits))
                 : null;
     }

@@ -190,6 +190,15 @@ public final class Simulation {
         return changed(p -> p.services = hosted);
     }
 
+    /**
+     * Each seed adds a mix of its own, as those of {@code concordat sim} do: invalid changes, fewer election turns than
+     * groups, and with {@link #services} the rate limiter. The simulator's own state machine also gets commands that
+     * fail, a full or a large state, a structure of its own or a durable store. Your own machine stays as it is.
+     */
+    public Simulation varied(boolean mixed) {
+        return changed(p -> p.varied = mixed);
+    }
+
     /** Settings of all nodes. Those that are not given here may be chosen by the seed. */
     public Simulation settings(Settings other) {
         return changed(p -> p.settings = other);
@@ -297,6 +306,6 @@ public final class Simulation {
 
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
-        return new SimulationRun(plan, seed, behaviours).run();
+        return new SimulationRun(SeededMix.of(plan, seed), seed, behaviours).run();
     }
 }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What a {@link Simulation} has set. Only {@link #with} changes fields, in a copy. */
 final class SimulationPlan implements Cloneable {
+    static final Workload REGISTERS = Workload.registers();
+
     final ProtocolFactory protocol;
     int nodes = 3;
     int clients = 3;
@@ -27,7 +29,7 @@ final class SimulationPlan implements Cloneable {
     Set<String> onlyMessages;
 
     boolean services;
-    Workload workload = Workload.registers();
+    Workload workload = REGISTERS;
     /** Replaces the machine of the workload. */
     @Nullable
     Supplier<Supplier<StateMachine>> perMember;
@@ -42,6 +44,18 @@ final class SimulationPlan implements Cloneable {
     long delayNanos;
     long bytesPerSecond;
     long lateNanos;
+
+    /** Whether {@link SeededMix} chooses the following for each seed. */
+    boolean varied;
+
+    /** Beside the locks, in seeds with services. */
+    boolean limiter;
+
+    boolean invalidChanges;
+    boolean lateRollbacks;
+
+    /** In seeds with changes, which then begin with three groups. */
+    boolean oneElectionTurn;
 
     SimulationPlan(ProtocolFactory protocol) {
         this.protocol = protocol;

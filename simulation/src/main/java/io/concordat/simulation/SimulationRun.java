@@ -26,6 +26,7 @@ final class SimulationRun {
 
     private final FaultInjector faults;
     private final SimulatedClient.@Nullable HostileClient hostile;
+    private final InvalidChanges invalidChanges;
     private boolean healing;
 
     /** @param behaviours one for each client */
@@ -34,6 +35,7 @@ final class SimulationRun {
         this.cluster = new SimulatedCluster(plan, seed);
         this.clients = SimulatedClient.all(cluster, tally, behaviours);
         this.faults = new FaultInjector(cluster, clients);
+        this.invalidChanges = new InvalidChanges(cluster, seed);
         this.hostile = plan.hostileClient ? new SimulatedClient.HostileClient(cluster, seed) : null;
     }
 
@@ -57,12 +59,14 @@ final class SimulationRun {
         startClientsOfNewGroups(cluster.first());
         cluster.epochs.onInForce(this::startClientsOfNewGroups);
         cluster.time.after(BEFORE_FAULTS, null, Activity.CONTROL, faults::begin);
+        invalidChanges.begin();
     }
 
     /** Ends the faults, and checks that everything recovers. */
     SimulationResult finish() {
         VirtualTime time = cluster.time;
         faults.end();
+        invalidChanges.stop();
         healing = true;
         clients.forEach(SimulatedClient::quiesce);
         ofOtherGroups.forEach(SimulatedClient::quiesce);

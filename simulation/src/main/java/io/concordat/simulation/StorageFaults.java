@@ -151,12 +151,15 @@ final class StorageFaults {
 
     private void restoreBackup(FaultKind kind, SimulatedNode node, Backup backup, int attempts) {
         List<Incarnation> before = cluster.incarnations();
-        boolean met = metByAll(node, backup);
+        boolean met = metByAll(node, backup.incarnation());
         context.later(700, 1_500, () -> {
             if (backups.get(node.number) != backup || backup.upgrades() != cluster.upgrades()) {
                 return;
             }
-            if (met && before.equals(cluster.incarnations()) && metByAll(node, backup) && context.mayLoseState(node)) {
+            if (met
+                    && before.equals(cluster.incarnations())
+                    && metByAll(node, backup.incarnation())
+                    && context.mayLoseState(node)) {
                 context.count(kind, node);
                 backups.remove(node.number);
                 restore(node, backup.image(), false);
@@ -167,7 +170,7 @@ final class StorageFaults {
         });
     }
 
-    private void restore(SimulatedNode node, SimulatedDisk.Image image, boolean byFile) {
+    void restore(SimulatedNode node, SimulatedDisk.Image image, boolean byFile) {
         node.crash();
         node.disk.restore(image, byFile);
         stateLost(node);
@@ -179,8 +182,8 @@ final class StorageFaults {
     }
 
     /** Whether all others are connected to a later incarnation, and their disks record it at once. */
-    private boolean metByAll(SimulatedNode node, Backup backup) {
-        return node.incarnation().number() > backup.incarnation()
+    boolean metByAll(SimulatedNode node, int incarnation) {
+        return node.incarnation().number() > incarnation
                 && cluster.nodes.stream()
                         .allMatch(other -> other.up()
                                 && (other == node

@@ -312,6 +312,7 @@ public final class SimCommand extends ResultCommand {
                     .time(simTime)
                     .faults(faults)
                     .services(true)
+                    .varied(true)
                     .settings(Settings.of(others))
                     .sync(sync)
                     .distance(latency, bandwidth == null ? 0 : Units.bytes(bandwidth))

@@ -50,6 +50,23 @@ class AcceptanceFilesTest {
     }
 
     @Test
+    void everyPathOfTheSimulatorNamesOneLine() {
+        List<Path> sources = SourceTree.files(SourceTree.root(), ".java");
+        assertThat(SourceTree.read(ACCEPTANCE.resolve("simulator-paths.txt")).lines())
+                .filteredOn(row -> !row.isEmpty() && !row.startsWith("#"))
+                .isNotEmpty()
+                .allSatisfy(row -> {
+                    String[] fileAndText = row.split(" ", 2);
+                    assertThat(sources.stream()
+                                    .filter(file -> file.endsWith("main/java/io/concordat/" + fileAndText[0] + ".java"))
+                                    .flatMap(file -> SourceTree.read(file).lines()))
+                            .as(row)
+                            .filteredOn(line -> line.contains(fileAndText[1]))
+                            .hasSize(1);
+                });
+    }
+
+    @Test
     void everyPlantedBugStillApplies(@TempDir Path home) throws IOException, InterruptedException {
         Path control = Files.writeString(home.resolve("control.bug"), "--- LICENSE\n<<<\nno such text\n===\n>>>\n");
         ProcessBuilder check = new ProcessBuilder(

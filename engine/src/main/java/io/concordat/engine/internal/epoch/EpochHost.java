@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * methods are called on any thread. Only those that declare an {@link IOException} may wait for the disk.
  */
 public interface EpochHost {
+    /** The usual value of {@link #electionTurns}. */
+    int ELECTION_TURNS = 48;
+
     /** Epoch 0, as the node's files describe it. */
     Configuration first();
 
@@ -40,6 +43,11 @@ public interface EpochHost {
     Signer signer(Bytes publicKey);
 
     Abilities abilities();
+
+    /** How many Raft groups of this node may look for a leader at a time. A PBFT group counts twice. */
+    default int electionTurns() {
+        return ELECTION_TURNS;
+    }
 
     /** The checks of a start that {@link #setup} leaves out, such as the heap. Called before this node signs READY. */
     default void check(Configuration next) throws StartRefused {}

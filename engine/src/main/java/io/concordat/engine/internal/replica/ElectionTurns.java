@@ -10,18 +10,23 @@ import java.util.Map;
  */
 final class ElectionTurns {
     /** The sum of the weights of the replicas that have a turn. */
-    static final int AT_ONCE = 48;
+    private final int atOnce;
 
     /** Room for the turns of three peers. More are asked for only by old messages, or by a Byzantine peer. */
-    private static final int WITH_THOSE_AHEAD = 4 * AT_ONCE;
+    private final int withThoseAhead;
 
     private final Map<Runnable, Integer> holders = new HashMap<>();
     private final Map<Runnable, Integer> waiting = new LinkedHashMap<>();
     private int used;
 
+    ElectionTurns(int atOnce) {
+        this.atOnce = atOnce;
+        this.withThoseAhead = 4 * atOnce;
+    }
+
     /** Whether the replica has a turn. If not, {@code replica} runs when it gets one, and must not block. */
     synchronized boolean take(Runnable replica, int weight) {
-        if (used < AT_ONCE) {
+        if (used < atOnce) {
             grant(replica, weight);
         } else if (!holders.containsKey(replica)) {
             waiting.put(replica, weight);
@@ -29,9 +34,9 @@ final class ElectionTurns {
         return holders.containsKey(replica);
     }
 
-    /** Gives the replica a turn ahead of the queue, beyond {@link #AT_ONCE} too. Returns whether it has one. */
+    /** Gives the replica a turn ahead of the queue, beyond {@link #atOnce} too. Returns whether it has one. */
     synchronized boolean takeAhead(Runnable replica, int weight) {
-        if (used < WITH_THOSE_AHEAD) {
+        if (used < withThoseAhead) {
             grant(replica, weight);
         }
         return holders.containsKey(replica);
@@ -49,7 +54,7 @@ final class ElectionTurns {
         waiting.remove(replica);
         Integer weight = holders.remove(replica);
         used -= weight == null ? 0 : weight;
-        while (used < AT_ONCE && !waiting.isEmpty()) {
+        while (used < atOnce && !waiting.isEmpty()) {
             Map.Entry<Runnable, Integer> first = waiting.entrySet().iterator().next();
             Runnable next = first.getKey();
             grant(next, first.getValue());

@@ -92,7 +92,7 @@ public final class HostedGroups {
                         readLoop,
                         incarnations,
                         new CryptoCounters(),
-                        new SharedByGroups(setup, incarnations),
+                        new SharedByGroups(setup, incarnations, epochs.electionTurns()),
                         failed),
                 opener,
                 opened);

@@ -15,7 +15,7 @@ public final class SharedByGroups {
     /** So many groups beside the first have threads of their own. Further ones use the same loops for protocols. */
     private static final int WITH_THREADS = 4;
 
-    final ElectionTurns elections = new ElectionTurns();
+    final ElectionTurns elections;
     final PieceWindow pieces = new PieceWindow();
     /** The groups that neither rest nor wait for a turn. */
     final AtomicInteger busyGroups = new AtomicInteger();
@@ -25,7 +25,8 @@ public final class SharedByGroups {
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();
     private final TreeMap<Long, Budget> pendingByEpoch = new TreeMap<>();
 
-    SharedByGroups(HostSetup setup, PeerIncarnations incarnations) {
+    SharedByGroups(HostSetup setup, PeerIncarnations incarnations, int electionTurns) {
+        this.elections = new ElectionTurns(electionTurns);
         this.runtime = setup.runtime();
         this.heartbeats = new SharedHeartbeats(setup, incarnations);
     }

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.protocol.Protocol;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +13,9 @@ import org.junit.jupiter.api.Test;
 
 class ElectionTurnTest {
     private static final long SECOND = 1_000_000_000;
-    private static final int FIRST_WAITING = ElectionTurns.AT_ONCE;
+    private static final int FIRST_WAITING = EpochHost.ELECTION_TURNS;
 
-    private final ElectionTurns turns = new ElectionTurns();
+    private final ElectionTurns turns = new ElectionTurns(FIRST_WAITING);
     private final List<Integer> granted = new ArrayList<>();
     private final List<ElectionTurn> replicas = IntStream.range(0, FIRST_WAITING + 2)
             .mapToObj(number -> new ElectionTurn(turns, () -> granted.add(number)))

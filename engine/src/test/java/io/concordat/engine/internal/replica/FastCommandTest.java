@@ -75,7 +75,7 @@ class FastCommandTest {
                     stage.newLoop("read"),
                     null,
                     new CryptoCounters(),
-                    new SharedByGroups(setup, null),
+                    new SharedByGroups(setup, null, 1),
                     reason -> {});
             ReplicaContext home = new ReplicaContext(new GroupParts(node, opened), opened.start());
             machines.clear();

@@ -81,7 +81,8 @@ final class ForgedCertificates {
             case SIGNATURE_OF_NO_VOTER -> {
                 signatures.remove(victim);
                 boolean learner = handover.next().voter(setup.self()).isEmpty();
-                signatures.put(learner && !signatures.containsKey(setup.self()) ? setup.self() : victim + STRANGER, own);
+                signatures.put(
+                        learner && !signatures.containsKey(setup.self()) ? setup.self() : victim + STRANGER, own);
             }
             case OTHER_GROUP -> {
                 return ofOtherGroup(real, group);

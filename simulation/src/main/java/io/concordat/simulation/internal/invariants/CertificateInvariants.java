@@ -47,7 +47,9 @@ public final class CertificateInvariants {
                 ended.group() == group
                         || (ended.group() == 0
                                 && epochs.exists(ended.epoch())
-                                && epochs.configuration(ended.epoch()).group(group).isEmpty()),
+                                && epochs.configuration(ended.epoch())
+                                        .group(group)
+                                        .isEmpty()),
                 "certified-by-quorum",
                 () -> "node " + node + " accepts a certificate of group " + ended.group() + " for group " + group);
         if (proved.add(certificate)) {

@@ -24,6 +24,8 @@ public final class ClientInvariants {
     /** Too many reads of the client wait, the state machine has thrown, or its answer is too long. */
     private static final Set<String> FINAL_FOR_READS = Set.of("BUSY", "INTERNAL", "REPLY_DROPPED");
 
+    private static final Set<String> UNDONE = Set.of("FAILED", "STATE_FULL");
+
     private final Checks checks;
     private final Workload.Model model;
     private long modelled = -1;
@@ -166,10 +168,15 @@ public final class ClientInvariants {
     /** A client that asks for little is served soon, however other clients behave. */
     public void served(String what, Outcome outcome, long nanos) {
         checks.require(
-                outcome instanceof Outcome.Reply && nanos <= MAX_WAIT_NANOS,
+                executed(outcome) && nanos <= MAX_WAIT_NANOS,
                 "small-client-served",
                 () -> what + " -> " + outcome + " after " + nanos / 1_000_000 + " ms, at most "
                         + MAX_WAIT_NANOS / 1_000_000);
+    }
+
+    private static boolean executed(Outcome outcome) {
+        return outcome instanceof Outcome.Reply
+                || (outcome instanceof Outcome.Refused refused && UNDONE.contains(refused.code()));
     }
 
     /** The client of this session has died. The session, with all its locks, must end with its lifetime. */

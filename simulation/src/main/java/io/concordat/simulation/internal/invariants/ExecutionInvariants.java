@@ -9,8 +9,10 @@ import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.Invariants.ClientKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ public final class ExecutionInvariants {
     private final Map<Bytes, Map<Long, Long>> numberIndexes = new HashMap<>();
     private final Map<Bytes, Repeats> proposals = new HashMap<>();
     private final Map<Long, Long> predecessors = new HashMap<>();
+    private final Set<Map.Entry<Bytes, Long>> undone = new HashSet<>();
     private long pausedUntil;
     private long newestExecuted;
     private double leastAhead = Double.POSITIVE_INFINITY;
@@ -223,8 +226,13 @@ public final class ExecutionInvariants {
     /** Every incarnation executes the commands of a session as 1, 2, 3 …, and all replicas do so at the same index. */
     public void sessionCommand(int node, Bytes session, long number, long index) {
         Long before = lastNumbers.computeIfAbsent(node, n -> new HashMap<>()).put(session, number);
+        long expected = (before == null ? 0 : before) + 1;
+        // A restored state shows no trace of the undone commands at its end.
+        while (expected < number && undone.contains(Map.entry(session, expected))) {
+            expected++;
+        }
         checks.require(
-                number == (before == null ? 0 : before) + 1,
+                number == expected,
                 "exactly-once",
                 () -> "node " + node + " runs number " + number + " of session " + session + " after " + before);
         Long position =
@@ -234,6 +242,11 @@ public final class ExecutionInvariants {
                 "exactly-once",
                 () -> "number " + number + " of session " + session + " ran at index " + position + ", on node " + node
                         + " at " + index);
+    }
+
+    /** This command has used its number, but the engine has taken back its writes. */
+    public void undone(Bytes session, long number) {
+        undone.add(Map.entry(session, number));
     }
 
     /** All replicas find the same command and cluster time at a position and compute the same result. */

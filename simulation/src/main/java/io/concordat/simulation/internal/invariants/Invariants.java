@@ -20,6 +20,7 @@ public final class Invariants {
     public final ExecutionInvariants execution;
     public final ClientInvariants clients;
     public final LockHolders locks;
+    public final RateAdmissions rates;
     public final MachineInvariants machine;
     /** Indexes continue over epochs, so all epochs share the state roots. */
     private final TreeMap<Long, Bytes> roots = new TreeMap<>();
@@ -32,6 +33,7 @@ public final class Invariants {
         clients = new ClientInvariants(checks, model);
         machine = new MachineInvariants(checks, model);
         locks = new LockHolders(checks);
+        rates = new RateAdmissions(checks, now);
     }
 
     /** Leaders, quorums and promises count per epoch. Its log begins after {@code boundary}. */

@@ -6,6 +6,7 @@ import io.concordat.engine.internal.diagnosis.FailedCall;
 import io.concordat.engine.internal.diagnosis.WriteComparison;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Workload;
+import io.concordat.simulation.internal.machines.IntendedFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +37,9 @@ public final class MachineInvariants {
     }
 
     private void failed(FailedCall call) {
+        if (call.thrown() instanceof IntendedFailure) {
+            return;
+        }
         if (!WITHOUT_ROLLBACK.contains(call.method())) {
             checks.violated("machine-throws-nothing", call.describe(model::describeRequest));
         } else if (call.method().equals("query") && failedQuery == null) {

@@ -15,7 +15,9 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Change;
+import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.change.internal.Proposal;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
@@ -24,7 +26,9 @@ import io.concordat.simulation.Signatures;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.internal.invariants.ReplicationInvariants.Ballot;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Each invariant of epochs can fail. */
@@ -105,6 +109,25 @@ class EpochInvariantsTest {
         end();
         epochs.committed(0, 1, change(8, FIRST.next().next(), TIME, NODE));
         broken("groups-stay-together");
+    }
+
+    @Test
+    void aTrueHandoverWithAFalseProofIsFound() {
+        Configuration next = FIRST.next();
+        Handover handover = new Handover(
+                new GroupContext(CLUSTER, 0, 0), 5, end().hash(), TIME, next.roster(), next.digest(), new TreeMap<>());
+        Function<Signer, List<HandoverCertificate>> signedBy = key ->
+                List.of(new HandoverCertificate(handover, new TreeMap<>(Map.of(1, key.sign(handover.signedBytes())))));
+        CertificateInvariants certificates = new CertificateInvariants(checks, epochs, Signatures.HASHES.verifier());
+
+        certificates.holds(1, 0, new EpochUpdate(signedBy.apply(NODE), next));
+        broken();
+        certificates.holds(1, 0, new EpochUpdate(signedBy.apply(ADMIN), next));
+        broken("certified-by-quorum");
+        certificates.holds(1, 1, new EpochUpdate(signedBy.apply(NODE), next));
+        broken("certified-by-quorum", "certified-by-quorum");
+        certificates.holds(1, 0, new EpochUpdate(signedBy.apply(NODE), next.withClients(List.of())));
+        broken("certified-by-quorum", "certified-by-quorum", "one-successor");
     }
 
     @Test

@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# Ordinary seeds of `concordat sim` reach the rare paths that simulator-paths.txt names: 240 seeds of Raft, 120 of PBFT and 120 beside
+# a Byzantine member run under JaCoCo, with all faults and changes. They run in rounds, and end when every path has run.
+. "$(dirname "$0")/lib.sh"
+needs mvn
+SEEDS=$(scaled 120 10)
+ROUND=20
+JACOCO=0.8.13
+PATHS="$ROOT/acceptance/simulator-paths.txt"
+
+for artifact in "agent:$JACOCO:jar:runtime" "cli:$JACOCO:jar:nodeps"; do
+  (cd "$ROOT" && mvn -B -q -N dependency:copy -Dartifact="org.jacoco:org.jacoco.$artifact" -DoutputDirectory="$WORK") >&2 || exit 1
+done
+program_classpath
+CLASSES=()
+while read -r entry; do
+  [[ -d $entry || ${entry##*/} == concordat-*.jar ]] && CLASSES+=(--classfiles "$entry")
+done < <(tr : '\n' <<< "$PROGRAM_CLASSPATH")
+
+run() {
+  local agent="$WORK/org.jacoco.agent-$JACOCO-runtime.jar=destfile=$STATE/seeds.exec"
+  CONCORDAT_JAVA_OPTIONS="${CONCORDAT_JAVA_OPTIONS:-} -javaagent:$agent,includes=io.concordat.*,excludes=io.concordat.simulation.*:*.wire.*" \
+    "$CONCORDAT" sim --seeds "$1..$2" --faults all,changes --sim-time 10s --shrink 0s -o json "${@:3}"
+}
+
+# $STATE/lines has "io/concordat/…/Name.java NUMBER INSTRUCTIONS-THAT-NEVER-RAN" for each line with code.
+report() {
+  java -jar "$WORK/org.jacoco.cli-$JACOCO-nodeps.jar" report "$STATE/seeds.exec" "${CLASSES[@]}" --xml "$STATE/coverage.xml" --quiet >&2 || exit 1
+  tr '<' '\n' < "$STATE/coverage.xml" | awk -F'"' '
+    /^package name/ { package = $2 }
+    /^sourcefile name/ { file = $2 }
+    /^line nr/ { print package "/" file, $2, $4 }' > "$STATE/lines"
+}
+
+# Prints the paths that have not run, with the reason.
+missing() {
+  local file text source numbers
+  while read -r file text; do
+    source=$(ls "$ROOT"/*/src/main/java/io/concordat/"$file".java 2> /dev/null)
+    numbers=$(grep -nF -- "$text" "${source:-/dev/null}" | cut -d: -f1)
+    if [ "$(wc -w <<< "$numbers")" != 1 ]; then
+      echo "$file: not exactly one line has: $text"
+    elif [ "$(awk -v f="io/concordat/$file.java" -v n="$numbers" '$1 == f && $2 >= n { print $3; exit }' "$STATE/lines")" != 0 ]; then
+      echo "$file:$numbers has not run: $text"
+    fi
+  done < <(grep '^[a-z]' "$PATHS")
+}
+
+for ((first = 1; first <= SEEDS; first += ROUND)); do
+  last=$((first + ROUND - 1 < SEEDS ? first + ROUND - 1 : SEEDS))
+  expect "raft: seeds $((2 * first - 1))..$((2 * last)) pass" step "raft-$first" run $((2 * first - 1)) $((2 * last)) --protocol raft
+  expect "pbft: seeds $first..$last pass" step "pbft-$first" run "$first" "$last" --protocol pbft
+  # Other seeds, because a seed has the same mix under both.
+  expect "pbft beside a Byzantine member: seeds $((1000 + first))..$((1000 + last)) pass" \
+    step "byzantine-$first" run $((1000 + first)) $((1000 + last)) --protocol pbft --byzantine all
+  report
+  missing > "$STATE/missing"
+  say "$(wc -l < "$STATE/missing") paths are missing after $((4 * last)) seeds"
+  [ -s "$STATE/missing" ] || break
+done
+cat "$STATE/missing" >&2
+expect "every path has run" test ! -s "$STATE/missing"
+finish "{\"seeds\":$((4 * last)),\"paths\":$(grep -c '^[a-z]' "$PATHS"),\"missing\":$(wc -l < "$STATE/missing")}"

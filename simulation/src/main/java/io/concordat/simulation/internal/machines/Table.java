@@ -1,0 +1,67 @@
+package io.concordat.simulation.internal.machines;
+
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.Workload;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of one seed.
+ *
+ * @param rows how many there can be
+ * @param meanBytes of a value
+ * @param filled whether all rows exist before the first command
+ * @param failing the share of its commands that throw after they have written. Only keyed state can undo that
+ * @param stateBytes the bound of the group's state
+ */
+public record Table(Home home, int rows, int meanBytes, boolean filled, double failing, long stateBytes) {
+    /** The share of the clients' requests that go to the table. */
+    private static final double SHARE = 0.5;
+
+    /** Where a machine keeps the table. */
+    public enum Home {
+        KEYED_STATE,
+        OWN_STRUCTURE,
+        DURABLE_STORE
+    }
+
+    /** The same bytes for the same {@code seed}. */
+    Bytes value(long seed) {
+        RandomSource random = new SeededRandom(seed);
+        int words = random.below(2 * meanBytes / Long.BYTES + 1);
+        ByteWriter out = new ByteWriter(words * Long.BYTES);
+        for (int i = 0; i < words; i++) {
+            out.u64(random.nextLong());
+        }
+        return out.toBytes();
+    }
+
+    /** The row before the first command. */
+    @Nullable
+    Bytes first(int row) {
+        return filled && row < rows ? value(row) : null;
+    }
+
+    /** {@code other} with this table beside it. */
+    public Workload beside(Workload other) {
+        return new Workload(
+                machinesOfOneMember(other),
+                random -> random.chance(SHARE)
+                        ? TableCommand.draw(this, random).encode()
+                        : other.command().next(random),
+                random -> random.chance(SHARE)
+                        ? TableQuery.draw(this, random).encode()
+                        : other.query().next(random),
+                () -> new TableModel(this, other.model().get()));
+    }
+
+    /** These machines share a durable store, if the table is in one. */
+    public Supplier<StateMachine> machinesOfOneMember(Workload other) {
+        RowStore store = home == Home.DURABLE_STORE ? new RowStore() : null;
+        return () -> new TableMachine(this, other.machine().get(), store);
+    }
+}

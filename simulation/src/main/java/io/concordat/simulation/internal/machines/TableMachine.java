@@ -1,0 +1,113 @@
+package io.concordat.simulation.internal.machines;
+
+import io.concordat.api.Command;
+import io.concordat.api.DurableStore;
+import io.concordat.api.Expiry;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.api.StateMachine.Frozen;
+import io.concordat.bytes.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link Table} beside another machine, which gets all other requests and has only keyed state. */
+final class TableMachine implements StateMachine {
+    private static final Bytes OTHER = Bytes.utf8("o");
+    private static final Bytes ROWS = Bytes.utf8("r");
+    private static final Bytes FILLED = Bytes.utf8("filled");
+
+    private final Table table;
+    private final StateMachine other;
+    private final @Nullable RowStore store;
+    private final RowMap own = new RowMap();
+    private Rows rows;
+
+    /** Null if the last command went to the other machine. */
+    private @Nullable TableCommand last;
+
+    TableMachine(Table table, StateMachine other, @Nullable RowStore store) {
+        this.table = table;
+        this.other = other;
+        this.store = store;
+        this.rows = store == null ? own : store.rows;
+    }
+
+    @Override
+    public void open(KeyedState state) {
+        other.open(state.scoped(OTHER));
+        if (table.home() == Table.Home.KEYED_STATE) {
+            rows = new KeyedRows(state.scoped(ROWS));
+        }
+        if (table.filled() && state.get(FILLED) == null) {
+            state.put(FILLED, Bytes.EMPTY);
+            for (int row = 0; row < table.rows(); row++) {
+                rows.set(row, table.first(row));
+            }
+        }
+    }
+
+    @Override
+    public Bytes apply(Command command) {
+        TableCommand decoded = TableCommand.decode(command.bytes());
+        last = decoded;
+        return decoded == null ? other.apply(command) : decoded.run(table, rows);
+    }
+
+    @Override
+    public Bytes query(Query query) {
+        TableQuery decoded = TableQuery.decode(table, query.bytes());
+        return decoded == null ? other.query(query) : decoded.run(rows);
+    }
+
+    @Override
+    public boolean keyedOnly(Bytes command) {
+        TableCommand decoded = TableCommand.decode(command);
+        return decoded != null && decoded.has(TableCommand.KEYED_ONLY);
+    }
+
+    @Override
+    public boolean rolledBack() {
+        return last != null && last.has(TableCommand.STAYS_IN_USE);
+    }
+
+    @Override
+    public void expire(Expiry due) {
+        other.expire(due);
+    }
+
+    @Override
+    public long nextDeadline() {
+        return other.nextDeadline();
+    }
+
+    @Override
+    public void sessionEnded(Bytes session, Expiry at) {
+        other.sessionEnded(session, at);
+    }
+
+    @Override
+    public void restored(long floor) {
+        other.restored(floor);
+    }
+
+    @Override
+    public @Nullable DurableStore durableStore() {
+        return store;
+    }
+
+    @Override
+    public @Nullable Frozen freeze() {
+        if (table.home() != Table.Home.OWN_STRUCTURE) {
+            return null;
+        }
+        Bytes content = own.encode();
+        return out -> out.write(content.toArray());
+    }
+
+    @Override
+    public void restore(InputStream from) throws IOException {
+        own.decode(Bytes.wrap(from.readAllBytes()));
+    }
+}
