@@ -1,5 +1,7 @@
 package io.concordat.cli;
 
+import io.concordat.change.internal.Release;
+import io.concordat.change.internal.Revisions;
 import io.concordat.cli.bench.BenchCommand;
 import io.concordat.cli.bench.YardstickCommand;
 import io.concordat.cli.change.ClientCommands;
@@ -35,9 +37,8 @@ import io.concordat.cli.proof.VerifyCommand;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.EditDistance;
 import io.concordat.files.Unfinished;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.concordat.node.Json;
+import io.concordat.services.ServiceCatalog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ public final class Main implements Runnable {
               concordat sim --seeds 1..100     the same code under simulated faults
               concordat cluster down c         stop them;  --help: everything else""";
 
-    @Option(names = "--version", description = "Print the version.")
+    @Option(names = "--version", description = "Print the release, and the engine revisions and services that it has.")
     private boolean version;
 
     @Option(
@@ -116,7 +117,7 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         if (version) {
-            output.result(Map.of("version", version()), "concordat " + version());
+            printVersion();
         } else {
             output.result(Map.of("tour", TOUR), TOUR);
         }
@@ -258,12 +259,18 @@ public final class Main implements Runnable {
         return all;
     }
 
-    private static String version() {
-        try (InputStream in = Main.class.getResourceAsStream("version.txt")) {
-            return in == null ? "development" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            return "development";
-        }
+    /** Scripts read the first line. */
+    private void printVersion() {
+        Map<String, List<String>> services = ServiceCatalog.onClassPath().versions();
+        output.result(
+                Json.object(
+                        "version", Release.NUMBER,
+                        "oldestRevision", Revisions.OLDEST,
+                        "newestRevision", Revisions.NEWEST,
+                        "services", services),
+                "concordat " + Release.NUMBER
+                        + "\n  engine revisions: " + Revisions.OLDEST + " to " + Revisions.NEWEST
+                        + "\n  versions of services: " + services);
     }
 
     private static int misused(ParameterException e, String[] args) {

@@ -1,5 +1,6 @@
 package io.concordat.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -152,11 +153,16 @@ class UsageTest {
     }
 
     @Test
-    void theVersionIsPrinted() {
+    void theVersionIsThatOfTheArtifacts() {
         String out = Ran.concordat("--version").exits(0).out();
-        assertThat(out).matches("concordat \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?\\R");
+        String first = out.lines().findFirst().orElseThrow();
+        assertThat(first).matches("concordat \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?");
+        String version = first.substring("concordat ".length());
+        assertThat(Path.of("pom.xml")).content(UTF_8).contains("<version>" + version + "</version>");
+        assertThat(out).contains("engine revisions: 2 to 4", "counter=[");
         assertThat(Ran.json("--version").exits(0).object())
-                .containsEntry("version", out.strip().split(" ")[1]);
+                .containsEntry("version", version)
+                .containsEntry("newestRevision", 4L);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -124,10 +125,14 @@ public final class ClusterChanges {
 
     /** Voters and learners, also those that do not answer. Fails only if none does. */
     public CompletableFuture<List<MemberProgress>> members(Duration timeout) {
-        long grace = Math.min(client.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
-        return within(timeout, () -> answered(grace, client.deadline(timeout))
+        return within(timeout, () -> answered(patience(timeout), client.deadline(timeout))
                 .thenApply(survey ->
                         survey.roster().members().stream().map(survey::progress).toList()));
+    }
+
+    /** How long to wait for further reports after those of a quorum, where each member counts. */
+    private long patience(Duration timeout) {
+        return Math.min(client.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
     }
 
     private CompletableFuture<Survey> answered(long graceNanos, long deadline) {
@@ -464,7 +469,27 @@ public final class ClusterChanges {
         });
     }
 
-    /** Names each version that {@link #upgrade} cannot activate, with the voters that answer and lack it. */
+    /**
+     * What {@link #upgrade} would activate now, and what is held back. It changes nothing, and any client may call it.
+     * It needs all voters, as an upgrade does: it fails with NO_QUORUM if one does not answer, and with WRONG_VERSION
+     * if one runs a release that cannot change.
+     */
+    public CompletableFuture<UpgradePlan> planUpgrade(Duration timeout) {
+        return within(timeout, () -> answered(patience(timeout), client.deadline(timeout))
+                .thenApply(CommonVersions::plan));
+    }
+
+    /** The release of {@code node}, and the code that it runs and could run. Any client may call it. */
+    public CompletableFuture<NodeVersions> versions(int node, Duration timeout) {
+        return within(timeout, () -> client.follower().refresh(node).thenCompose(status -> {
+            String release = Release.of(ClientException.shortened(status.getRelease()), status.getChanges());
+            return status.getChanges()
+                    ? Survey.report(client, node).thenApply(report -> NodeVersions.of(release, report))
+                    : CompletableFuture.completedFuture(NodeVersions.unchanging(node, release));
+        }));
+    }
+
+    /** Names each revision and version that {@link #upgrade} cannot activate, with the voters that answer and lack it. */
     public CompletableFuture<List<String>> heldBack(Duration timeout) {
         return within(timeout, () -> answered(GRACE_NANOS, client.deadline(timeout))
                 .thenApply(survey -> new CommonVersions(survey).heldBack(survey.configuration())));

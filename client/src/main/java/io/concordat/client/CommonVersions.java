@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the newest code that all voters report. A voter without a report checks the choice when it is asked. */
@@ -25,6 +26,21 @@ final class CommonVersions {
                 voters.put(report.node(), report.abilities());
             }
         }
+    }
+
+    /** Throws unless every voter has reported, because a silent one may have any versions. */
+    static UpgradePlan plan(Survey survey) {
+        SortedMap<Integer, ClientException> missing = new TreeMap<>(survey.failures());
+        missing.keySet().removeIf(node -> survey.roster().voter(node).isEmpty());
+        CommonVersions common = new CommonVersions(survey);
+        if (common.voters.size() < survey.roster().voters().size()) {
+            boolean old = missing.values().stream().anyMatch(failure -> failure.code() == ErrorCode.WRONG_VERSION);
+            throw new ClientException(
+                    old ? ErrorCode.WRONG_VERSION : ErrorCode.NO_QUORUM,
+                    "an upgrade needs the reports of all voters" + Survey.listed(missing));
+        }
+        Configuration present = survey.configuration();
+        return new UpgradePlan(present, common.upgraded(present), common.heldBack(present));
     }
 
     /** No version goes back. */
@@ -46,9 +62,15 @@ final class CommonVersions {
         return next;
     }
 
-    /** A sentence for each version that is newer than the active one, and that only some voters have. */
+    /** A sentence for each revision and version that is newer than the active one, and that only some voters have. */
     List<String> heldBack(Configuration present) {
         SortedSet<String> sentences = new TreeSet<>();
+        for (Abilities voter : voters.values()) {
+            List<Integer> without = without(other -> other.revision() >= voter.revision());
+            if (voter.revision() > present.revision() && !without.isEmpty()) {
+                sentences.add(sentence("engine revision " + voter.revision(), without));
+            }
+        }
         for (GroupDefinition group : present.groups()) {
             for (int i = 0; i < group.versions().size(); i++) {
                 boolean machine = group.services().isEmpty();
@@ -69,16 +91,23 @@ final class CommonVersions {
                 .toList();
         List<String> sentences = new ArrayList<>();
         for (String version : newer) {
-            List<Integer> without = voters.entrySet().stream()
-                    .filter(voter -> !versions.apply(voter.getValue()).contains(version))
-                    .map(Map.Entry::getKey)
-                    .toList();
+            List<Integer> without = without(voter -> versions.apply(voter).contains(version));
             if (!without.isEmpty()) {
-                sentences.add("version " + version + " of '" + name + "' is not active: the nodes " + without
-                        + " do not have it");
+                sentences.add(sentence("version " + version + " of '" + name + "'", without));
             }
         }
         return sentences;
+    }
+
+    private List<Integer> without(Predicate<Abilities> has) {
+        return voters.entrySet().stream()
+                .filter(voter -> !has.test(voter.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static String sentence(String what, List<Integer> without) {
+        return what + " is not active: the nodes " + without + " do not have it";
     }
 
     /** {@code present} is null for a service that does not run yet. */

@@ -74,6 +74,8 @@ final class ChangingNodes {
     static final class Node {
         boolean silent;
         boolean oldRelease;
+        String release = "";
+        int revision = 2;
         /** The epoch that it names instead of the true one; then it also answers everything, with false results. */
         long claims = -1;
 
@@ -228,6 +230,7 @@ final class ChangingNodes {
                                 .getId())
                         .setEpoch(epochOf(what.node()))
                         .setChanges(!node.oldRelease)
+                        .setRelease(node.release)
                         .setAppliedIndex(node.applied)
                         .setStateIndex(node.applied)
                         .setStateHash(ByteString.copyFromUtf8(node.state));
@@ -279,7 +282,7 @@ final class ChangingNodes {
         present.groups()
                 .forEach(group ->
                         groups.put(group.id(), new NodeReport.Progress(present.epoch(), settles, node.applied, "")));
-        Abilities code = new Abilities(2, new TreeMap<>(Map.of("counter", node.versions)), new TreeMap<>());
+        Abilities code = new Abilities(node.revision, new TreeMap<>(Map.of("counter", node.versions)), new TreeMap<>());
         return new NodeReport(number, node.files.apply(present), 0, code, groups);
     }
 

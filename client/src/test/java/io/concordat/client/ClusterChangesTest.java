@@ -337,6 +337,48 @@ class ClusterChangesTest {
     }
 
     @Test
+    void aPlanShowsWhatAnUpgradeWouldActivateAndChangesNothing() {
+        for (int node = 1; node <= 4; node++) {
+            nodes.node(node).revision = node == 3 ? 3 : 4;
+            nodes.node(node).versions = List.of("1", "2");
+        }
+
+        UpgradePlan plan = done(changes.planUpgrade(TIMEOUT), SOON);
+
+        assertThat(plan.activates()).isTrue();
+        assertThat(plan.upgraded().revision()).isEqualTo(3);
+        assertThat(plan.upgraded().groups().get(0).versions()).containsExactly("2");
+        assertThat(plan.heldBack()).containsExactly("engine revision 4 is not active: the nodes [3] do not have it");
+        assertThat(nodes.present.epoch()).isZero();
+
+        done(changes.upgrade(TIMEOUT), SOON);
+        assertThat(done(changes.planUpgrade(TIMEOUT), SOON).activates()).isFalse();
+    }
+
+    @Test
+    void aPlanNeedsTheReportOfEveryVoter() {
+        nodes.node(2).oldRelease = true;
+        assertFails(changes.planUpgrade(TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "node 2", "upgrade it first");
+
+        nodes.node(2).silent = true;
+        assertFails(changes.planUpgrade(TIMEOUT), TIMEOUT, ErrorCode.NO_QUORUM, "all voters", "node 2");
+    }
+
+    @Test
+    void theReleaseOfANodeThatReportsNoneFollowsFromWhatItCanDo() {
+        nodes.node(1).oldRelease = true;
+        nodes.node(3).release = "0.4.0";
+        nodes.node(3).revision = 4;
+        nodes.node(3).versions = List.of("1", "2");
+
+        assertThat(done(changes.versions(1, TIMEOUT), SOON)).isEqualTo(new NodeVersions(1, "0.2", 2, 2, List.of()));
+        assertThat(done(changes.versions(2, TIMEOUT), SOON).release()).isEqualTo("0.3");
+        assertThat(done(changes.versions(3, TIMEOUT), SOON))
+                .isEqualTo(new NodeVersions(
+                        3, "0.4.0", 2, 4, List.of(new CodeVersion("main", "counter", "1", List.of("1", "2")))));
+    }
+
+    @Test
     void aGroupNeedsItsCodeOnAllVoters() {
         assertFails(changes.addGroup("ledger", List.of(), TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "[1, 2, 3, 4]");
 

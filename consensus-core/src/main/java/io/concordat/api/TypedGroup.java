@@ -88,6 +88,8 @@ public final class TypedGroup<Q, R> {
                 "MALFORMED",
                 bytes.isEmpty() || bytes.get(0) != TypedStateMachine.MALFORMED
                         ? "the group " + group.name() + " does not host a typed state machine"
-                        : "the state machine cannot read this request; use the same codec on both sides"));
+                        : "the state machine cannot read this request; use the same codec on both sides. If the request"
+                                + " belongs to a newer version of the machine, that version may not be active yet:"
+                                + " see `concordat upgrade --dry-run`"));
     }
 }

@@ -16,6 +16,8 @@ import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
+import io.concordat.client.NodeVersions;
+import io.concordat.client.UpgradePlan;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -338,6 +340,16 @@ public final class ConcordatAdmin implements AutoCloseable {
     /** As {@link ClusterChanges#upgrade}. */
     public Configuration upgrade() {
         return await(changes.upgrade(timeout));
+    }
+
+    /** As {@link ClusterChanges#planUpgrade}. */
+    public UpgradePlan planUpgrade() {
+        return await(changes.planUpgrade(timeout));
+    }
+
+    /** As {@link ClusterChanges#versions}. */
+    public NodeVersions versions(int node) {
+        return await(changes.versions(node, timeout));
     }
 
     /** As {@link ClusterChanges#heldBack}. */

@@ -9,6 +9,7 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.MemberArgument;
+import io.concordat.cli.internal.VersionColumns;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
@@ -51,12 +52,19 @@ import picocli.CommandLine.Parameters;
 public final class MemberCommands {
     private static final Duration SUCCESSOR_TOKEN = Duration.ofHours(1);
 
-    @Command(name = "ls", description = "One line per member: role, address, epoch, and the batches that it lags.")
+    @Command(
+            name = "ls",
+            description = "One line per member: role, address, epoch, the batches that it lags, release and versions.")
     void ls(@Mixin ClientOptions target, @Mixin Output output) {
         try (ClusterConnection connection = target.ofFirstGroup().connect()) {
             List<MemberProgress> members = ClientOptions.awaitRead(
                     ClusterChanges.through(connection.client()).members(target.timeout()), target.timeout());
-            output.list(members.stream().map(MemberCommands::row).toList());
+            List<Integer> reachable = members.stream()
+                    .filter(MemberProgress::reachable)
+                    .map(progress -> progress.member().node())
+                    .toList();
+            output.list(VersionColumns.ask(connection.client(), reachable, target.timeout())
+                    .addedTo(members.stream().map(MemberCommands::row).toList(), output.json()));
         }
     }
 

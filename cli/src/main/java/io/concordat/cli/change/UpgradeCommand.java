@@ -2,61 +2,126 @@ package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.ClientException;
+import io.concordat.client.UpgradePlan;
+import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ConcordatAdmin;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Activates the versions that a rolling upgrade has installed. */
 @Command(
         name = "upgrade",
         description = {
             "Activate the newest engine revision, and the newest versions of services and state machines, that all"
-                    + " voters have. Install the new build node by node first. Afterwards there is no way back.",
+                    + " voters have. Install the new build node by node first. Afterwards there is no way back."
+                    + " A revision or version that only some voters have is held back, and a note names the others.",
             ""
         },
         footer = {
             "",
-            "Example:",
+            "Examples:",
             "  concordat upgrade --cluster my",
+            "  concordat upgrade --dry-run --strict     is anything held back?",
             "",
             "Exit status: 0 active, also if nothing was newer, 3 a voter does not answer, 4 it may still take effect,"
-                    + " 8 a node runs a release that cannot change."
+                    + " 8 a node runs a release that cannot change, or with --strict something is held back."
         })
 public final class UpgradeCommand implements Runnable {
+    @Option(names = "--dry-run", description = "Change nothing; show what would be active and what is held back.")
+    private boolean dryRun;
+
+    @Option(names = "--strict", description = "If anything is held back, activate nothing and exit with 8.")
+    private boolean strict;
+
     @Mixin
     private ChangeOptions options = new ChangeOptions();
 
+    /** {@code heldBack} is null if the voters could not be asked after the upgrade. */
+    private record Upgraded(Configuration now, @Nullable List<String> heldBack) {}
+
     @Override
     public void run() {
-        Configuration now = options.apply(UpgradeCommand::upgrade);
+        if (dryRun) {
+            UpgradePlan plan = options.apply(ConcordatAdmin::planUpgrade);
+            show(plan);
+            judge(plan.heldBack());
+            return;
+        }
+        Upgraded done = options.apply(this::upgrade);
+        Map<String, Object> result = fields(done.now());
+        result.put("heldBack", done.heldBack());
+        options.output.result(result, "epoch " + done.now().epoch() + " runs " + words(done.now()));
+    }
+
+    private void show(UpgradePlan plan) {
+        Map<String, Object> result = fields(plan.upgraded());
+        result.put("heldBack", plan.heldBack());
+        result.put("dryRun", true);
+        result.put("activates", plan.activates());
+        options.output.result(
+                result,
+                "epoch " + plan.present().epoch() + " runs " + words(plan.present()) + "\nan upgrade would activate "
+                        + (plan.activates() ? words(plan.upgraded()) : "nothing newer"));
+    }
+
+    private Upgraded upgrade(ConcordatAdmin admin) {
+        if (strict) {
+            judge(admin.planUpgrade().heldBack());
+        }
+        Configuration now = admin.upgrade();
+        try {
+            List<String> heldBack = admin.heldBack();
+            note(heldBack);
+            return new Upgraded(now, heldBack);
+        } catch (ClientException e) {
+            // The upgrade is in force, so the command must not fail.
+            note(List.of("it is unknown whether some voters have newer versions: " + e.getMessage()));
+            return new Upgraded(now, null);
+        }
+    }
+
+    private void judge(List<String> heldBack) {
+        if (strict && !heldBack.isEmpty()) {
+            throw new CommandFailed(
+                            ErrorCode.WRONG_VERSION,
+                            "the upgrade is held back, and nothing was changed: " + String.join("; ", heldBack),
+                            "the same revision and versions on all voters")
+                    .next("Restart these nodes with the new build, and repeat the command.");
+        }
+        note(heldBack);
+    }
+
+    private static void note(List<String> sentences) {
+        sentences.forEach(sentence -> Output.say("note: " + PlainText.line(sentence)));
+    }
+
+    private static Map<String, Object> fields(Configuration of) {
+        return Json.object("epoch", of.epoch(), "revision", of.revision(), "versions", versions(of));
+    }
+
+    private static String words(Configuration of) {
+        return "engine revision " + of.revision() + " and " + versions(of);
+    }
+
+    private static Map<String, Object> versions(Configuration of) {
         Map<String, Object> versions = new LinkedHashMap<>();
-        for (GroupDefinition group : now.groups()) {
+        for (GroupDefinition group : of.groups()) {
             for (int i = 0; i < group.versions().size(); i++) {
                 String service =
                         group.services().isEmpty() ? "" : "/" + group.services().get(i);
                 versions.put(group.name() + service, group.versions().get(i));
             }
         }
-        options.output.result(
-                Json.object("epoch", now.epoch(), "revision", now.revision(), "versions", versions),
-                "epoch " + now.epoch() + " runs engine revision " + now.revision() + " and " + versions);
-    }
-
-    private static Configuration upgrade(ConcordatAdmin admin) {
-        Configuration now = admin.upgrade();
-        try {
-            admin.heldBack().forEach(reason -> Output.say("note: " + PlainText.line(reason)));
-        } catch (ClientException e) {
-            // The upgrade is in force, so the command must not fail.
-            Output.say("note: it is unknown whether some voters have newer versions: "
-                    + PlainText.line(String.valueOf(e.getMessage())));
-        }
-        return now;
+        return versions;
     }
 }

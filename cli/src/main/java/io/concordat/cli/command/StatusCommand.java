@@ -5,6 +5,7 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand.ClientCommand;
+import io.concordat.cli.internal.VersionColumns;
 import io.concordat.client.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Option;
 /** What every node reports. */
 @Command(
         name = "status",
-        description = "One line per node and group: role, term, indexes, state hash, readiness, metrics.",
+        description = "One line per node and group: role, term, indexes, state hash, readiness, metrics, release and"
+                + " versions.",
         footer = {
             "",
             "Examples:",
@@ -43,7 +45,7 @@ public final class StatusCommand extends ClientCommand {
     public Integer call() {
         while (true) {
             Map<String, Report> groups = EachGroup.run(target, StatusCommand::ask);
-            output.named(rows(groups));
+            output.named(rows(groups, versions(groups)));
             List<String> differing = new ArrayList<>();
             groups.forEach((group, report) -> {
                 String divergence = report.status().divergence();
@@ -76,12 +78,29 @@ public final class StatusCommand extends ClientCommand {
         }
     }
 
-    private static List<Map<String, Object>> rows(Map<String, Report> groups) {
+    private VersionColumns versions(Map<String, Report> groups) {
+        List<Integer> reachable = groups.values().stream()
+                .flatMap(report -> report.status().answers().entrySet().stream())
+                .filter(answer -> answer.getValue().status() != null)
+                .map(Map.Entry::getKey)
+                .distinct()
+                .toList();
+        try (ClusterConnection first = target.ofFirstGroup().connect()) {
+            // These nodes have just answered, and the rest of the status must not wait long for one that hangs now.
+            return VersionColumns.ask(
+                    first.client(), reachable, target.timeout().dividedBy(4));
+        }
+    }
+
+    private static List<Map<String, Object>> rows(Map<String, Report> groups, VersionColumns versions) {
         List<Map<String, Object>> rows = new ArrayList<>();
         groups.forEach((group, report) -> report.status().answers().forEach((node, answer) -> {
             Map<String, Object> row = row(node, answer, report.evidence().get(node));
             if (groups.size() > 1) {
                 row.put("group", group);
+            }
+            if (answer.status() != null) {
+                row.putAll(versions.of(node, group::equals));
             }
             rows.add(row);
         }));

@@ -4,6 +4,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.change.internal.Release;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.error.ErrorCode;
@@ -35,6 +36,7 @@ final class NoReplica {
                 .setSync(setup.facts().sync())
                 .putAllConditions(conditions)
                 .setReadyKnown(true)
+                .setRelease(Release.NUMBER)
                 .setChanges(true)
                 .build();
     }

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.Release;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.protocol.Protocol;
@@ -154,6 +155,7 @@ final class StatusReporter {
                 .setByzantineReports(context.counters().byzantineReports.sum())
                 .putAllConditions(context.conditions().all())
                 .setReadyKnown(true)
+                .setRelease(Release.NUMBER)
                 .setChanges(context.parts().node.changes())
                 .putAllMachine(applier.metrics())
                 .putAllWire(context.setup().facts().wire());

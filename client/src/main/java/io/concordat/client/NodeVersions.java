@@ -1,0 +1,33 @@
+package io.concordat.client;
+
+import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Revisions;
+import java.util.List;
+
+/**
+ * The code that one node runs and could run, by its own report.
+ *
+ * @param release such as {@code 0.4.0}; {@code 0.2} or {@code 0.3} for those releases, which report no number
+ * @param revision the active engine revision
+ * @param newestRevision the newest engine revision that the node has
+ * @param code the services and state machines of all groups; empty for a node that reports none, as those of 0.2
+ */
+public record NodeVersions(int node, String release, int revision, int newestRevision, List<CodeVersion> code) {
+    public NodeVersions {
+        code = List.copyOf(code);
+    }
+
+    static NodeVersions of(String release, NodeReport report) {
+        return new NodeVersions(
+                report.node(),
+                release,
+                report.configuration().revision(),
+                report.abilities().revision(),
+                CodeVersion.allOf(report.configuration(), report.abilities()));
+    }
+
+    /** A node that cannot change its configuration gives no report, and stays in the oldest revision. */
+    static NodeVersions unchanging(int node, String release) {
+        return new NodeVersions(node, release, Revisions.OLDEST, Revisions.OLDEST, List.of());
+    }
+}
