@@ -40,8 +40,8 @@ public enum ErrorCode {
             true,
             3,
             "The node's disk is nearly full.",
-            "Reads still work. Enlarge the volume or delete other files on it; `concordat snapshot save` frees the log"
-                    + " and old snapshots. The node continues by itself."),
+            "Reads still work. Enlarge the volume, or delete files on it outside the node's data/; then the node"
+                    + " continues by itself, and `concordat snapshot save --all` can free its old log."),
     NO_SUCH_NODE(
             Outcome.REFUSED, false, 2, "The group has no such member.", "`concordat member ls` lists the members."),
     TRANSFER_FAILED(

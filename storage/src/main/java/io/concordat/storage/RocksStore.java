@@ -40,6 +40,7 @@ final class RocksStore implements KeyValueStore {
     private final NativePath path;
     private final RocksDB db;
     private final WriteOptions writeOptions;
+    private final RocksCleaner cleaner;
     private final AtomicLong syncs = new AtomicLong();
     // A read after close would use native memory that is free, and crash the process.
     private final ReentrantReadWriteLock closing = new ReentrantReadWriteLock();
@@ -48,11 +49,12 @@ final class RocksStore implements KeyValueStore {
     private boolean closed;
     private volatile @Nullable String failure;
 
-    private RocksStore(RocksTuning tuning, NativePath path, RocksDB db, boolean sync) {
+    private RocksStore(RocksTuning tuning, NativePath path, RocksDB db, boolean sync, Path directory) {
         this.path = path;
         this.tuning = tuning;
         this.db = db;
         this.writeOptions = new WriteOptions().setSync(sync);
+        this.cleaner = new RocksCleaner(db, directory);
     }
 
     static RocksStore open(Path directory, boolean sync) throws StorageException {
@@ -68,7 +70,7 @@ final class RocksStore implements KeyValueStore {
                 RocksDB db = tuning.readOnly()
                         ? RocksDB.openReadOnly(tuning.options(), path.name())
                         : RocksDB.open(tuning.options(), path.name());
-                return new RocksStore(tuning, path, db, sync);
+                return new RocksStore(tuning, path, db, sync, directory);
             } catch (RocksDBException e) {
                 path.close();
                 throw e;
@@ -121,6 +123,7 @@ final class RocksStore implements KeyValueStore {
             }
             db.write(writeOptions, batch);
             syncs.incrementAndGet();
+            cleaner.wrote(batch.getDataSize());
             return null;
         } catch (RocksDBException e) {
             failure = "RocksDB write failed: " + e.getMessage();
@@ -216,6 +219,13 @@ final class RocksStore implements KeyValueStore {
     }
 
     @Override
+    public void reclaim(Runnable settled) {
+        if (healthy() && !tuning.readOnly()) {
+            cleaner.request(settled);
+        }
+    }
+
+    @Override
     public long syncs() {
         return syncs.get();
     }
@@ -241,6 +251,7 @@ final class RocksStore implements KeyValueStore {
                 return;
             }
             closed = true;
+            cleaner.close();
             try (path;
                     tuning;
                     writeOptions;

@@ -30,6 +30,15 @@ public interface KeyValueStore extends AutoCloseable {
         scan(from, to, visitor);
     }
 
+    /**
+     * Many keys were deleted: the store should give their space back soon, even if nothing more is written. Returns at
+     * once.
+     *
+     * @param settled runs later on any thread, when the writes that were complete at this call can no longer be lost
+     *     with the end of a write-ahead log. It must not block. A store that cannot tell never runs it
+     */
+    default void reclaim(Runnable settled) {}
+
     /** Synced writes since it was opened. */
     long syncs();
 

@@ -156,7 +156,7 @@ final class EpochEntry {
                 owner.post(() -> {
                     if (marked != null) {
                         parts.snapshots.marks.marked(ioSeq, marked.index());
-                        parts.snapshots.prune(marked.index(), ioSeq, next.boundary(next.epoch()));
+                        parts.snapshots.prune(marked.index(), ioSeq, next);
                     }
                     start(next, source, setup, state);
                 });

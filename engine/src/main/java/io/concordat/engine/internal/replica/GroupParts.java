@@ -33,7 +33,8 @@ final class GroupParts {
         this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = new PeerTraffic(node, opened.known());
         this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
-        this.snapshots = new KeptSnapshots(node, opened, (to, message) -> loop.execute(() -> peers.send(to, message)));
+        this.snapshots =
+                new KeptSnapshots(node, opened, loop, (to, message) -> loop.execute(() -> peers.send(to, message)));
         snapshots.store.importOn(task -> loop("store").execute(task));
         snapshots.store.fetchWithin(node.shared().pieces);
         conditions.onReadinessChange(this::roleChanged);

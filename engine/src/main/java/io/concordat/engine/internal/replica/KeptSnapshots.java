@@ -1,14 +1,16 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Settings;
+import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotServer;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
-import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime;
+import io.concordat.runtime.HostRuntime.Loop;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -23,15 +25,29 @@ final class KeptSnapshots {
     final SnapshotServer server;
     final RecentMarks marks;
     private final Executor pool;
+    private final Loop loop;
+    private final KeyValueStore log;
+    private final boolean startsWithMany;
+    private LogState latest;
 
-    KeptSnapshots(NodeParts node, OpenedGroup opened, SnapshotServer.Sender sender) {
+    private record LogState(long marked, long synced, EpochHistory entered) {}
+
+    KeptSnapshots(NodeParts node, OpenedGroup opened, Loop loop, SnapshotServer.Sender sender) {
         HostRuntime runtime = node.setup().runtime();
         SnapshotMark marked = opened.log().snapshot();
         this.store = opened.store();
         this.pool = runtime.pool();
         this.server = new SnapshotServer(
                 store, pool, runtime.clock(), sender, rate(node.setup().settings()));
-        this.marks = new RecentMarks(marked == null ? 0 : marked.index());
+        this.loop = loop;
+        this.log = node.setup().disk().store();
+        this.startsWithMany = store.manifests().size() > 2;
+        this.latest = new LogState(marked == null ? 0 : marked.index(), 0, opened.known());
+        this.marks = new RecentMarks(latest.marked());
+        if (marked != null) {
+            // The last process may have ended before it had freed everything.
+            reclaim(0);
+        }
     }
 
     /** Bytes per second of one transfer. */
@@ -40,20 +56,37 @@ final class KeptSnapshots {
     }
 
     /**
-     * The log is synced up to write {@code synced}, and marks the snapshot at {@code marked}. The base at {@code
-     * boundary} stays for the whole epoch, because members that missed the handover begin with it.
+     * The log is synced up to write {@code synced}, and marks the snapshot at {@code marked}. Frees what it no longer
+     * needs: some snapshots now, and the others when the end of the log cannot be lost any more.
      */
-    void prune(long marked, long synced, LogTail boundary) {
-        long oldest = marks.oldest(synced);
+    void prune(long marked, long synced, EpochHistory entered) {
+        latest = new LogState(marked, synced, entered);
+        removeOld(latest);
+        reclaim(synced);
+    }
+
+    private void reclaim(long synced) {
+        log.reclaim(() -> loop.execute(() -> {
+            marks.settled(synced);
+            // At a start, the files of a damaged snapshot stay for the operator unless there is more to remove.
+            if (synced > 0 || startsWithMany) {
+                removeOld(latest);
+            }
+        }));
+    }
+
+    private void removeOld(LogState state) {
+        long oldest = marks.oldest(state.synced());
         Set<SnapshotId> pinned = server.pinned();
+        EpochHistory history = state.entered();
         pool.execute(() -> {
             server.closeIdleStreams();
-            Manifest base = store.base(boundary);
+            Manifest base = store.base(history.boundary(history.epoch()));
             if (base != null) {
                 pinned.add(base.id());
             }
             try {
-                store.pruneBefore(marked, oldest, pinned);
+                store.pruneBefore(state.marked(), oldest, pinned);
             } catch (IOException e) {
                 // The files only take space; the next compaction tries again.
                 LOG.warn("old snapshots could not be removed: {}", e.getMessage());

@@ -18,6 +18,7 @@ final class RecentMarks {
 
     private final Deque<Mark> marks = new ArrayDeque<>();
     private boolean keepsEarlierIncarnations = true;
+    private long settled = Long.MIN_VALUE;
 
     /** {@code index} is marked from write {@code ioSeq} on. */
     private record Mark(long ioSeq, long index) {}
@@ -42,9 +43,14 @@ final class RecentMarks {
         keepsEarlierIncarnations = false;
     }
 
+    /** No crash can take write {@code ioSeq}, or one before it, however few writes follow. */
+    void settled(long ioSeq) {
+        settled = Math.max(settled, ioSeq);
+    }
+
     /** The oldest snapshot that a restart may need when everything up to write {@code durable} is synced. */
     long oldest(long durable) {
-        long kept = durable - WRITES;
+        long kept = Math.max(durable - WRITES, settled);
         if (kept < 0 && keepsEarlierIncarnations) {
             // The marks of the previous incarnation are unknown.
             return ALL;

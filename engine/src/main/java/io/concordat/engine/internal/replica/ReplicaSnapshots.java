@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -39,6 +40,7 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
     private final DurableProgress progress;
     private final ReplicaLoop replica;
     private final KeptSnapshots kept;
+    private final EpochHistory history;
     private final LogTail epochBoundary;
     private boolean holdsEarlierEpochs;
     private final boolean membersAreTrusted;
@@ -58,6 +60,7 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
         this.progress = progress;
         this.replica = replica;
         this.kept = context.parts().snapshots;
+        this.history = context.history();
         this.epochBoundary = context.boundary();
         this.holdsEarlierEpochs = epochBoundary.index() > 0 && context.opened().snapshot() == null;
         long rate = KeptSnapshots.rate(context.setup().settings());
@@ -204,7 +207,7 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
 
     /** Removes old snapshots once {@code write}, which has compacted the log, is synced. */
     void compacted(long write) {
-        progress.after(write, () -> kept.prune(snapshotIndex, progress.synced(), epochBoundary));
+        progress.after(write, () -> kept.prune(snapshotIndex, progress.synced(), history));
     }
 
     /** The newest snapshot marked in the log, 0 for none. Any thread. */

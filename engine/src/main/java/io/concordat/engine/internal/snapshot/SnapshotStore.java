@@ -231,6 +231,10 @@ public final class SnapshotStore {
         return draft;
     }
 
+    private static String pendingFile(Manifest manifest) {
+        return PENDING + manifest.file().substring(MANIFEST.length());
+    }
+
     /** The transfers that ended with an earlier process: their chunks are kept. */
     synchronized List<Manifest> pending() throws IOException {
         List<Manifest> found = new ArrayList<>();
@@ -274,10 +278,10 @@ public final class SnapshotStore {
             synchronized (SnapshotStore.this) {
                 for (Manifest other : pending()) {
                     if (!other.equals(manifest)) {
-                        folder.delete(PENDING + other.file().substring(MANIFEST.length()));
+                        folder.delete(pendingFile(other));
                     }
                 }
-                pending = PENDING + manifest.file().substring(MANIFEST.length());
+                pending = pendingFile(manifest);
                 manifest.chunks().forEach(c -> chunks.add(c.file()));
             }
             replace(pending, ManifestFile.encode(manifest));
@@ -370,7 +374,14 @@ public final class SnapshotStore {
      * used if the marked one is damaged and the log still continues it. Everything from {@code oldest} on (0 for none)
      * stays, because a log that loses its end may need it again.
      */
-    public void pruneBefore(long marked, long oldest, Set<SnapshotId> pinned) throws IOException {
+    public synchronized void pruneBefore(long marked, long oldest, Set<SnapshotId> pinned) throws IOException {
+        for (Manifest overtaken : pending()) {
+            // Entries or another snapshot came first, so nobody continues this transfer.
+            String file = pendingFile(overtaken);
+            if (overtaken.index() <= marked && drafts.stream().noneMatch(draft -> file.equals(draft.pending))) {
+                folder.delete(file);
+            }
+        }
         long newer = countFrom(marked + 1);
         prune((int) Math.max(newer + 2, oldest == 0 ? 0 : countFrom(oldest)), pinned);
     }

@@ -27,6 +27,14 @@ class RecentMarksTest {
     }
 
     @Test
+    void aSettledWriteCannotBeLostHoweverFewFollow() {
+        marks.marked(5, 20);
+        marks.marked(6, 30);
+        marks.settled(5);
+        assertThat(marks.oldest(6)).isEqualTo(20);
+    }
+
+    @Test
     void severalInOneTornEndAllStay() {
         marks.marked(FAR + 1, 20);
         marks.marked(FAR + 2, 30);

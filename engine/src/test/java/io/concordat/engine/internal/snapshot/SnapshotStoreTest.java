@@ -295,6 +295,21 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void aTransferThatTheLogHasOvertakenGivesItsSpaceBack() throws Exception {
+        SnapshotStore store = SnapshotStore.open(folder);
+        Manifest wanted = States.write(SnapshotStore.open(new InMemoryFolder()), 20, States.of(20, 100, 50));
+        SnapshotStore.Draft transfer = store.draft();
+        transfer.expect(wanted);
+        transfer.abandon();
+
+        store.pruneBefore(10, 0, Set.of());
+        assertThat(store.pending()).containsExactly(wanted);
+
+        store.pruneBefore(30, 0, Set.of());
+        assertThat(folder.list()).isEmpty();
+    }
+
+    @Test
     void theSnapshotMarkedBeforeStaysWhateverWasWrittenSince() throws Exception {
         SnapshotStore store = SnapshotStore.open(folder);
         for (int index = 10; index <= 60; index += 10) {

@@ -96,6 +96,16 @@ final class DiskContents {
         }
     }
 
+    /** Begins a new file of the log, if batch {@code number} is durable: what is durable now can no longer be lost. */
+    boolean settle(long number) {
+        Written oldest = unsynced.peek();
+        if (oldest != null && oldest.number <= number) {
+            return false;
+        }
+        undo.clear();
+        return true;
+    }
+
     /** Loses batch {@code number} if it is not durable yet. */
     void drop(long number) {
         if (unsynced.removeIf(w -> w.number == number)) {

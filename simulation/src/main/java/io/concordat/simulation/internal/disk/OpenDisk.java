@@ -234,6 +234,8 @@ public final class OpenDisk implements Disk {
     private final class Store implements KeyValueStore {
         private static final long WRITE_BACK_NANOS = 3_000_000_000L;
 
+        private static final long RECLAIM_NANOS = 1_000_000_000;
+
         private long syncs;
 
         @Override
@@ -302,6 +304,16 @@ public final class OpenDisk implements Disk {
                     return;
                 }
             }
+        }
+
+        @Override
+        public void reclaim(Runnable settled) {
+            long upTo = disk.contents.written();
+            disk.time.at(disk.time.now() + RECLAIM_NANOS, incarnation, Activity.DISK, () -> {
+                if (broken == null && disk.contents.settle(upTo)) {
+                    settled.run();
+                }
+            });
         }
 
         @Override

@@ -1,0 +1,69 @@
+package io.concordat.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.disk.Completion.Awaited;
+import io.concordat.engine.disk.KeyValueStore.Change;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RocksCleanerTest {
+    private static final int BURST_BYTES = 12 << 20;
+
+    private static Bytes key(int index) {
+        return new ByteWriter(4).u32(index).toBytes();
+    }
+
+    private static void write(RocksStore store, Change change) throws IOException {
+        Awaited written = new Awaited();
+        store.write(List.of(change), written);
+        written.await("a test");
+    }
+
+    private static void flush(RocksStore store) throws InterruptedException {
+        CountDownLatch settled = new CountDownLatch(1);
+        store.reclaim(settled::countDown);
+        assertThat(settled.await(30, TimeUnit.SECONDS)).isTrue();
+    }
+
+    private static long bytes(Path directory) {
+        return Arrays.stream(Objects.requireNonNull(directory.toFile().listFiles()))
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    /** Small values lie in tables. Large ones share a blob file, which the one that stays must not keep. */
+    @ParameterizedTest
+    @ValueSource(ints = {RocksStore.BLOB_BYTES / 2, 16 * RocksStore.BLOB_BYTES})
+    void deletedValuesGiveTheirSpaceBackWithoutFurtherWrites(int size, @TempDir Path home) throws Exception {
+        Path log = home.resolve("log");
+        Bytes value = Bytes.wrap(new byte[size]);
+        int count = BURST_BYTES / size;
+        try (RocksStore store = RocksStore.open(log, false)) {
+            for (int index = 0; index <= count; index++) {
+                write(store, new Change.Put(key(index), value));
+            }
+            flush(store);
+            write(store, new Change.DeleteRange(key(0), key(count)));
+            assertThat(bytes(log)).isGreaterThan(BURST_BYTES);
+
+            flush(store);
+            // Passes do not overlap, so the one before has compacted.
+            flush(store);
+
+            assertThat(bytes(log)).isLessThan(1 << 20);
+            assertThat(store.get(key(count))).isEqualTo(value);
+        }
+    }
+}
