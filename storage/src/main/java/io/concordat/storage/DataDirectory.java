@@ -170,7 +170,7 @@ public final class DataDirectory implements AutoCloseable {
     public void markMigrated() throws IOException {
         if (!migrated()) {
             raise(identity.format() == Identity.CHANGING ? Identity.MIGRATED_CHANGING : Identity.MIGRATED);
-            LOG.info("{} continues a log of data format 1. Earlier releases cannot open it any more", path);
+            LOG.info("{} continues a log of data format 1. Releases before 0.3 cannot open it any more", path);
         }
     }
 
@@ -183,7 +183,9 @@ public final class DataDirectory implements AutoCloseable {
     public void markChanging() throws IOException {
         if (!changing()) {
             raise(migrated() ? Identity.MIGRATED_CHANGING : Identity.CHANGING);
-            LOG.info("{} may hold changes of the cluster from now on. Earlier releases cannot open it any more", path);
+            LOG.info(
+                    "{} may hold changes of the cluster from now on. Releases before 0.3 cannot open it any more",
+                    path);
         }
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Stored logs hold commands of engine revision 2. They must give the replies and the state of that release. */
 class SecondRevisionTest {
-    /** Recorded with the limiter of release 067ddcb0. */
+    /** Recorded with the limiter of release 0.2. */
     private static final String RELEASED = "f00d507ce97298889be7be91b37582fab31a63b8ef7bbedd303616fc2fec4f18";
 
     private final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet()));
