@@ -12,6 +12,7 @@ import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -26,8 +27,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * exit status 7. Otherwise prints how many passed; none at all is an error.
  *
  * <p>{@code java -cp ... UnitTests}: for each line "BUG PATH:PATH:... CLASS CLASS ..." of the standard input the tests
- * of those classes that are named after the bug, in a class loader of its own, with those paths before all others; one
- * line out, "BUG tests Class.method" or "BUG none". The class path holds only what no bug is planted in.
+ * of those classes that are named after the bug, or the method of each CLASS#METHOD, in a class loader of its own, with
+ * those paths before all others; one line out, "BUG tests Class.method" or "BUG none". The class path holds only what
+ * no bug is planted in.
  */
 final class UnitTests implements TestExecutionListener {
     private static final int TIMEOUT_SECONDS = 180;
@@ -69,11 +71,12 @@ final class UnitTests implements TestExecutionListener {
                 })
                 .toArray(URL[]::new);
         try (URLClassLoader loader = new URLClassLoader(planted)) {
+            List<String> selected = fields.subList(2, fields.size());
             Thread runner = new Thread(() -> tests.run(
-                    fields.subList(2, fields.size()).stream()
-                            .map(DiscoverySelectors::selectClass)
+                    selected.stream()
+                            .map(each -> DiscoverySelectors.selectClass(each.replaceAll("#.*", "")))
                             .toList(),
-                    namedAfter(fields.get(0))));
+                    namedAfter(fields.get(0), selected)));
             runner.setDaemon(true);
             runner.setContextClassLoader(loader);
             runner.start();
@@ -89,17 +92,20 @@ final class UnitTests implements TestExecutionListener {
      * Tests of R05b are those named R05b_ and those named R05_, for all its variants; of a harmless change, those of
      * all bugs that it is the control of.
      */
-    private static PostDiscoveryFilter namedAfter(String bug) {
+    private static PostDiscoveryFilter namedAfter(String bug, List<String> selected) {
         String name =
                 switch (bug) {
                     case "harmless" -> "[RSX][0-9]{2}[a-z]?";
                     case "harmless-pbft" -> "P[0-9]{2}[a-z]?";
+                    case "harmless-engine" -> "H[0-9]{2}[a-z]?";
                     default -> bug.replaceAll("([a-z])$", "$1?");
                 };
         String pattern = ".*[:_]" + name + "_.*";
         return test -> FilterResult.includedIf(
                 !test.getUniqueId().toString().matches(".*\\[(method|test-template|test-factory):.*")
-                        || test.getUniqueId().toString().matches(pattern));
+                        || test.getUniqueId().toString().matches(pattern)
+                        || (test.getSource().orElse(null) instanceof MethodSource method
+                                && selected.contains(method.getClassName() + "#" + method.getMethodName())));
     }
 
     private void run(List<? extends DiscoverySelector> what, PostDiscoveryFilter filter) {

@@ -1,11 +1,12 @@
 # Planting known bugs and finding out who catches them; sourced after lib.sh.
 #
 # Each file acceptance/mutants/BUG.bug opens with lines "# BUG: what is planted", "# from: where it was seen",
-# optionally "# tests: MODULE ..." (modules whose tests run besides those of the planted ones), "# sim: OPTIONS", and
-# "# survives: why no test can see it". How the rest is read is described in PlantBugs.java.
+# optionally "# test: Class.method ..." (tests that catch it, if none bears its name), "# tests: MODULE ..." (modules whose
+# tests run besides those of the planted ones), "# sim: OPTIONS", and "# survives: why no test can see it". How the rest is
+# read is described in PlantBugs.java.
 #
 # A scratch copy is built once for all rows. Planted files are compiled alone into a directory that is first on the
-# class path. Of one bug run first the tests that bear its name, in whatever module; all bugs in one process, for that
+# class path. Of one bug run first its named tests, in whatever module; all bugs in one process, for that
 # takes a second each. A bug that passes them meets all tests of its modules, then the seeds of the simulator.
 MUTANTS="$ROOT/acceptance/mutants"
 SCRATCH="$ROOT/target/acceptance/scratch"
@@ -25,7 +26,7 @@ build_scratch() {
   rm -rf "$SCRATCH"
   mkdir -p "$SCRATCH"
   (cd "$ROOT" && git ls-files -zco --exclude-standard | xargs -0 tar cf - 2> /dev/null) | tar xf - -C "$SCRATCH"
-  (cd "$SCRATCH" && maven -Dspotless.check.skip -DskipTests -pl cli -am test-compile \
+  (cd "$SCRATCH" && maven -Pfast -Dspotless.check.skip -DskipTests -pl cli -am test-compile \
     org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath \
     -Dmdep.includeScope=test -Dmdep.outputFile=target/tests-classpath) || { tail -n 20 "$STATE/build.log" >&2; return 1; }
   # The launcher of the same release as the engine; it is no dependency of ours, Surefire brings its own.
@@ -62,12 +63,17 @@ header() {
 }
 
 # named_tests BUG: the modules and classes whose tests bear its name, "MODULE CLASS" a line; of a harmless change, those of
-# all bugs that it is the control of
+# all bugs that it is the control of. A test that the bug's file names is "MODULE CLASS#METHOD".
 named_tests() {
-  local name
-  name=$(sed -E 's/^harmless$/[RSX][0-9]{2}[a-z]?/; s/^harmless-pbft$/P[0-9]{2}[a-z]?/; s/([a-z])$/\1?/' <<< "$1")
-  (cd "$SCRATCH" && grep -lrE "[ _]${name}_" --include='*Test.java' */src/test/java) \
-    | sed -E 's|^([^/]*)/src/test/java/|\1 |; s|\.java$||; s|/|.|g' | sort
+  local name test bug bugs=$1
+  [ "$1" != harmless-engine ] || bugs=$(planted HUQWLN)
+  name=$(sed -E 's/^harmless$/[RSX][0-9]{2}[a-z]?/; s/^harmless-pbft$/P[0-9]{2}[a-z]?/; s/^harmless-engine$/H[0-9]{2}[a-z]?/; s/([a-z])$/\1?/' <<< "$1")
+  (cd "$SCRATCH" && {
+    grep -lrE "[ _]${name}_" --include='*Test.java' */src/test/java
+    for test in $(for bug in $bugs; do header "$bug" test; echo; done); do
+      grep -lrF " ${test#*.}(" --include="${test%.*}.java" */src/test/java | sed "s/\$/#${test#*.}/"
+    done
+  }) | sed -E 's|^([^/]*)/src/test/java/|\1 |; s/\.java(#|$)/\1/; s|/|.|g' | sort -u
 }
 
 # plant BUG...: what it leaves of each is in $SCRATCH/plant/BUG
@@ -219,7 +225,7 @@ judge_catalogue() {
   local bugs bug count=0 caught=0 by_seeds=0 survivors=""
   bugs=$(planted "$1")
   for bug in $bugs; do
-    [ -n "$(named_tests "$bug")" ] || { say "FAILED: no test is named after $bug"; FAILURES+=("$bug"); }
+    [ -n "$(named_tests "$bug")$(header "$bug" sim)" ] || { say "FAILED: $bug has no named test"; FAILURES+=("$bug"); }
   done
   judge_all $bugs "$2" || exit 1
   for bug in $bugs; do

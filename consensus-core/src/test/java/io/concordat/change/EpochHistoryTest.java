@@ -46,6 +46,12 @@ class EpochHistoryTest {
     }
 
     @Test
+    void aVoterThatAnUpdateRemovesCannotSignALaterCertificateOfThatUpdate() {
+        assertThatThrownBy(() -> extend(origin, two, certificate(0, one, 1, 2), certificate(0, two, 1, 2)))
+                .hasMessageContaining("node 1 has not signed it as a voter of epoch 1");
+    }
+
+    @Test
     void onlyTheCertifiedConfigurationIsTaken() {
         assertThatThrownBy(() -> extend(origin, one.withSetting("raft.lease", "true"), certificate(0, one, 1, 2)))
                 .hasMessageContaining("not the certified one");

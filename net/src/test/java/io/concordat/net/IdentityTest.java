@@ -57,6 +57,18 @@ class IdentityTest {
     }
 
     @Test
+    void aHelloCannotClaimAnotherKeyThanTlsHasProved() throws Exception {
+        try (TestCluster cluster = new TestCluster(true, 3);
+                Probe stranger = new Probe(cluster.security(TestCluster.unknownKey()))) {
+            NettyTransport node = started(cluster);
+            Hello claim = hello(0, ConnectionRole.ADMIN, cluster.admin);
+
+            assertThat(stranger.dial(node.clientAddress(), cluster.keys.get(2).publicKey(), claim))
+                    .isEqualTo("WRONG_IDENTITY");
+        }
+    }
+
+    @Test
     void whoDialsInsistsOnTheKeyOfTheNodeItMeans() throws Exception {
         try (TestCluster cluster = new TestCluster(true, 3)) {
             NettyTransport node = started(cluster);

@@ -44,6 +44,21 @@ class ReadBarrierTest {
     }
 
     @Test
+    void aReadWaitsForTheLastOfSeveralSlotsWithACommit() {
+        decideAtNodesOneAndTwo();
+        group.propose(1, 50);
+        group.settle();
+        assertThat(group.executed()).containsExactly(3L, 3L, 1L, 1L);
+        TestMember behind = group.member(3);
+
+        behind.step(new Event.ReadRequested(7));
+        group.loseNothing();
+        group.pass(700);
+
+        assertThat(verdicts(behind)).containsExactly(new Effect.ServeRead(7, 3));
+    }
+
+    @Test
     void aCommitFromBeforeARestartHoldsReadsToo() {
         decideAtNodesOneAndTwo();
         TestMember behind = group.member(3);

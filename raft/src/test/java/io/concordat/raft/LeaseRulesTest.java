@@ -39,6 +39,25 @@ class LeaseRulesTest {
         return b.lastRound();
     }
 
+    /** Only the group's own heartbeats renew a lease. */
+    @Test
+    void anIdleLeaderMaySleepOnlyWithoutLeases() {
+        assertThat(idleLeader(Settings.NONE).quiescentState()).isNotEmpty();
+        assertThat(idleLeader(LEASES).quiescentState()).isEmpty();
+    }
+
+    private static RaftProtocol idleLeader(Settings settings) {
+        Bench b = new Bench(3, settings);
+        b.becomeLeader();
+        b.acknowledge(2, 2);
+        b.acknowledge(3, 2);
+        b.silence();
+        long round = beat(b);
+        b.answer(2, round);
+        b.answer(3, round);
+        return b.replica.protocol();
+    }
+
     @Test
     void withALeaseReadsAreServedAtOnce() {
         Bench b = leader();

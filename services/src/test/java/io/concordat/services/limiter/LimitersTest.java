@@ -69,6 +69,16 @@ class LimitersTest {
     }
 
     @Test
+    void aClientKeepsNoMoreThanWasReservedForIt() {
+        ask(new Store(Bytes.utf8("a"), TEN_A_SECOND));
+        Renew.Share claim = new Renew.Share(Bytes.utf8("a"), 10, 0, 0, null);
+
+        assertThat(ask(new Renew(Bytes.wrap(new byte[16]), SECOND, List.of(claim))))
+                .isEqualTo(new Renewed(List.of(new Renewed.Granted(0, 0, 0))));
+        assertThat(take("a", 10, null).allowed()).isTrue();
+    }
+
+    @Test
     void onlyNamedClientsMaySayWhichLimitsHold() {
         Bytes operator = client;
         limiters = new Limiters(100, new TreeSet<>(List.of(operator)));

@@ -19,6 +19,7 @@ import io.concordat.change.internal.Change;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.Ready;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.epoch.TestEpochs;
@@ -100,6 +101,20 @@ class ChangeExecutionTest {
                 .containsOnly("WRONG_CONFIGURATION");
         assertThat(execute(101, decision(next, 1, 2))).containsExactly("TIMEOUT");
         assertThat(machine.end()).isNull();
+    }
+
+    /** The incarnation decides whether a member that has lost its disk may vote in the next epoch. */
+    @Test
+    void aStatementDoesNotCountForAnotherIncarnation() {
+        group(0);
+        Change.Decision signed = decision(next, 1, 2);
+        Ready altered = new Ready(2, 99, signed.ready().get(1).signature());
+
+        assertThat(execute(
+                        1,
+                        new Change.Decision(
+                                signed.proposal(), List.of(signed.ready().get(0), altered))))
+                .containsExactly("WRONG_CONFIGURATION");
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.concordat.engine.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.crypto.Envelope;
 import java.time.Duration;
@@ -43,6 +45,39 @@ class QuiescenceTest {
         assertThat(ticksInTheFifthSecond()).isPositive();
         stage.release();
         assertThat(ticksInTheFifthSecond()).isZero();
+    }
+
+    @Test
+    void aLeaderWithoutAQuorumStaysAwake() {
+        node.lead(side);
+        side.quiescent(HEARTBEAT.toNanos());
+        node.emit(side, ContractNode.apply(ContractNode.genesis(side)));
+        assertThat(ticksInTheFifthSecond()).isZero();
+
+        node.transport.peers().disconnected(2, true);
+
+        assertThat(ticksInTheFifthSecond()).isPositive();
+    }
+
+    @Test
+    void aSleepingReplicaWakesForTheEndOfASession() {
+        node.lead(side);
+        side.quiescent(HEARTBEAT.toNanos());
+        LogEntry first = ContractNode.genesis(side);
+        Bundle.Identity client = new Bundle.Identity(
+                ContractNode.CLUSTER, 1, ContractNode.session(ContractNode.CLIENT), ContractNode.CLIENT.publicKey());
+        Bundle open = Bundle.open(
+                client, Bytes.wrap(new byte[16]), Duration.ofSeconds(8).toNanos(), ContractNode.CLIENT::sign);
+        LogEntry opened = ContractNode.entry(ContractNode.SIDE, first, 1, List.of(open));
+        node.emit(side, ContractNode.write(side.start().nextIoSeq(), opened));
+        node.emit(side, ContractNode.apply(first, opened));
+        assertThat(ticksInTheFifthSecond()).isZero();
+        int asleep = side.ticks().size();
+
+        // The scripted cluster time stands still, so the eight seconds count from the moment it fell asleep.
+        passHeartbeats(60);
+
+        assertThat(side.ticks()).hasSizeGreaterThan(asleep);
     }
 
     private int ticksInTheFifthSecond() {

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The writes of a batch wait in a buffer. Neither readers nor the root can tell when it is emptied. */
 class BufferedWritesTest {
@@ -119,6 +121,34 @@ class BufferedWritesTest {
         withLeastStack(() -> state.count(all));
         state.undo();
         assertThat(state.get(key(1))).isEqualTo(key(1));
+    }
+
+    /** The shape of a tree is part of its root, so stored logs depend on this order. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keysAreAddedAndRemovedInTheirOrderAlsoIfTheStateIsFrozenAfterEachRemoval(boolean freezes) {
+        FrozenState before = TreeState.EMPTY;
+        for (int even = 0; even < 200; even += 2) {
+            before = before.with(key(even), key(even));
+        }
+        FrozenState inOrder = before;
+        for (int each = 0; each < 150; each++) {
+            inOrder = each % 2 == 0 ? inOrder.without(key(each)) : inOrder.with(key(each), key(each));
+        }
+        MerkleState state = new MerkleState(before);
+
+        for (int even = 148; even >= 0; even -= 2) {
+            state.remove(key(even));
+            if (freezes) {
+                state.freeze();
+            }
+        }
+        for (int odd = 1; odd < 150; odd += 2) {
+            state.put(key(odd), key(odd));
+        }
+        state.writable(false);
+
+        assertThat(state.freeze().root()).isEqualTo(inOrder.root());
     }
 
     @Test

@@ -1,0 +1,105 @@
+package io.concordat.engine.internal.epoch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.batch.Batch;
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.HardState;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.ProofRules;
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.ProtocolStart;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A learner appends only entries that continue its chain and, under PBFT, have a certificate. */
+class LearnerTest {
+    private static final Bytes VALID = Bytes.utf8("valid");
+
+    private final Configuration configuration = TestEpochs.first("pbft", 4)
+            .withMember(new ClusterMember(5, TestEpochs.signer(5).publicKey(), false, "", 0, 0, ""));
+    private final EpochHistory history = TestEpochs.origin(configuration);
+    private final List<LogEntry> chain = TestEpochs.chain(history, 0, 2);
+    private final Protocol.Effects effects = new Protocol.Effects();
+    private final Learner learner = new Learner(start(), history, new KnownCertificate(), TestEpochs.VERIFIER);
+
+    private ProtocolStart start() {
+        return new ProtocolStart(
+                5,
+                history.context(0),
+                HardState.INITIAL,
+                new ProtocolStart.Recovery.Intact(),
+                LogTail.EMPTY,
+                null,
+                TestEpochs.position(chain.get(0)),
+                List.of(new ProtocolStart.TermRun(1, 0)),
+                List.of(new ProtocolStart.ConfigurationAt(1, history.roster().membership(0))),
+                0,
+                1,
+                1,
+                Settings.NONE,
+                Limits.DEFAULTS,
+                null,
+                null,
+                List.of());
+    }
+
+    private void receives(int voter, LogEntry entry, Bytes certificate) {
+        EpochMessage.ProvedEntry proved = new EpochMessage.ProvedEntry(entry, certificate);
+        learner.step(0, new Event.Received(voter, new EpochMessage.Entries(0, 2, 1, List.of(proved))), effects);
+    }
+
+    @Test
+    void anEntryWithoutACertificateIsRefusedAndAnotherVoterSuppliesIt() {
+        receives(1, chain.get(1), Bytes.utf8("forged"));
+        assertThat(learner.status().lastIndex()).isEqualTo(1);
+        assertThat(effects.list()).hasAtLeastOneElementOfType(Effect.ReportByzantine.class);
+
+        receives(2, chain.get(1), VALID);
+        assertThat(learner.status().lastIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void anEntryThatDoesNotContinueTheChainIsRefused() {
+        receives(1, new LogEntry(0, chain.get(1).hash(), Batch.of(2, 99, 0, List.of())), VALID);
+
+        assertThat(learner.status().lastIndex()).isEqualTo(1);
+    }
+
+    /** Accepts one certificate, for any entry. */
+    private static final class KnownCertificate implements ProofRules {
+        @Override
+        public boolean certifies() {
+            return true;
+        }
+
+        @Override
+        public String validate(ProofContext context, long index, Hash digest, Bytes certificate) {
+            return certificate.equals(VALID) ? null : "the certificate is invalid";
+        }
+
+        @Override
+        public String validate(ProofContext context, Evidence evidence) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Audit examine(ProofContext context, int self, LogTail boundary) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Evidence evidence(Bytes payload) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
