@@ -489,7 +489,7 @@ public final class ClusterChanges {
         }));
     }
 
-    /** Names each revision and version that {@link #upgrade} cannot activate, with the voters that answer and lack it. */
+    /** Names each revision or version that {@link #upgrade} cannot activate, and the answering voters that lack it. */
     public CompletableFuture<List<String>> heldBack(Duration timeout) {
         return within(timeout, () -> answered(GRACE_NANOS, client.deadline(timeout))
                 .thenApply(survey -> new CommonVersions(survey).heldBack(survey.configuration())));

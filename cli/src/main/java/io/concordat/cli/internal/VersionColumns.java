@@ -42,8 +42,8 @@ public final class VersionColumns {
     }
 
     /**
-     * The rows with the columns of all groups added. In a pipe the text has no head, so scripts count columns: there the
-     * new ones follow all that any row has.
+     * The rows with the columns of all groups added. In a pipe the text has no head, so scripts count columns: there
+     * the new ones follow all that any row has.
      */
     public List<Map<String, Object>> addedTo(List<Map<String, Object>> rows, boolean json) {
         List<Map<String, Object>> wider = new ArrayList<>();
