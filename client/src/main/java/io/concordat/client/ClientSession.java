@@ -63,6 +63,7 @@ public final class ClientSession {
     private final FlowControl flow;
     private long bytesInFlight;
     private boolean goBack;
+    private boolean checksLimits;
     private int failures;
     private @Nullable Long missingSince;
     private final SessionBackoff backoff;
@@ -108,6 +109,14 @@ public final class ClientSession {
         return control.nonce;
     }
 
+    /**
+     * How long the session lasts without a request. Valid once it is open. It may be less than what was asked for:
+     * {@code limits.session-life-seconds} bounds it, and a session that is taken over keeps the time of its opening.
+     */
+    public Duration timeToLive() {
+        return Duration.ofNanos(control.timeToLive);
+    }
+
     /** Whether the session accepts commands. */
     public boolean usable() {
         return ended == null && !control.closing;
@@ -120,16 +129,14 @@ public final class ClientSession {
      */
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
         int size = command.length() + CommandWindow.OVERHEAD;
-        if (command.length() > client.setup.limits().bundleBytes() - 4) {
-            return refused(
-                    ErrorCode.MALFORMED,
-                    "a command of " + command.length() + " bytes does not fit a bundle; limits.bundle-bytes is "
-                            + client.setup.limits().bundleBytes());
+        Limits limits = client.setup.limits();
+        if (!CommandWindow.fits(command, limits) && (!client.followsEpochs() || size > limits.pendingBytes())) {
+            return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
         }
         if (control.closing) {
             return refused(ErrorCode.SESSION_UNKNOWN, "the session was closed");
         }
-        if (held.addAndGet(size) > client.setup.limits().pendingBytes()) {
+        if (held.addAndGet(size) > limits.pendingBytes()) {
             held.addAndGet(-size);
             return refused(ErrorCode.BUSY, "this session has too many bytes waiting; see limits.pending-bytes");
         }
@@ -278,7 +285,29 @@ public final class ClientSession {
         if (backoff.isOver()) {
             sendWhatIsDue();
         }
+        if (window.cannotRepeat()) {
+            // Later numbers need its result, which only the same command can fetch.
+            end(new Outcome.Refused(
+                    ErrorCode.SESSION_UNKNOWN.name(),
+                    "a command that was sent no longer fits a bundle; limits.bundle-bytes is now "
+                            + client.setup.limits().bundleBytes()));
+            return;
+        }
+        if (!checksLimits && window.waitsForHigherLimit()) {
+            checkLimits();
+        }
         rearm();
+    }
+
+    /** The cluster may have raised the limit since this client has last heard from it. */
+    private void checkLimits() {
+        checksLimits = true;
+        Futures.whenDone(client.refreshLimits(), () -> {
+            checksLimits = false;
+            window.use(client.setup.limits());
+            delivery.deliver(window.refuseTooLong());
+            pump();
+        });
     }
 
     private void pump(boolean all) {
@@ -459,6 +488,7 @@ public final class ClientSession {
             succeeded(from, control.asked(from));
             if (opens) {
                 events.startAfter(reply.number());
+                control.granted(reply.timeToLive());
             }
             if (control.succeeded(reply.kind(), reply.number())) {
                 end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was closed"));
@@ -553,12 +583,7 @@ public final class ClientSession {
     void useLimits() {
         Limits limits = client.setup.limits();
         control.limitLife(limits.sessionLifeNanos());
-        submissions.drain(this::enqueue);
-        delivery.deliver(window.use(
-                limits,
-                new Outcome.Refused(
-                        ErrorCode.MALFORMED.name(),
-                        "the command does not fit a bundle; limits.bundle-bytes is now " + limits.bundleBytes())));
+        window.use(limits);
     }
 
     private void tick() {

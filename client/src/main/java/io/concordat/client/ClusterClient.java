@@ -49,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterClient implements AutoCloseable {
     private static final int NONCE_BYTES = 16;
+    /** More than a frame adds to its query. */
+    private static final int QUERY_OVERHEAD = 64;
 
     /** With the voters, the limits and the reply rule of {@link #epoch}. */
     volatile ClientSetup setup;
@@ -74,6 +76,7 @@ public final class ClusterClient implements AutoCloseable {
     private volatile long reachedEpoch;
 
     private final WakeUp wakeUp;
+    private CompletableFuture<Void> refreshing = CompletableFuture.completedFuture(null);
     /** The newest log index that enough nodes have confirmed. */
     private long provedIndex;
 
@@ -151,6 +154,28 @@ public final class ClusterClient implements AutoCloseable {
         })::run;
     }
 
+    boolean followsEpochs() {
+        return known != null;
+    }
+
+    /**
+     * Asks the members for later epochs, before a limit refuses or shortens something: the files of a client may be old,
+     * and an idle client hears of no change. Completes normally within one attempt. Runs and completes on the loop.
+     */
+    CompletableFuture<Void> refreshLimits() {
+        if (known != null && !closed && refreshing.isDone()) {
+            refreshing = ClusterChanges.through(this)
+                    .refresh(Duration.ofNanos(setup.timeouts().attempt()))
+                    .handleAsync((newest, failure) -> null, loop::execute);
+        }
+        return refreshing;
+    }
+
+    /** Runs {@code task} on the loop, after {@link #refreshLimits} if the request {@code exceedsLimit}. */
+    void withLimits(boolean exceedsLimit, Runnable task) {
+        loop.execute(exceedsLimit ? () -> Futures.whenDone(refreshLimits(), task) : task);
+    }
+
     KnownEpochs known() {
         if (known == null) {
             throw new IllegalStateException("this client was made without the epochs of its cluster");
@@ -213,16 +238,12 @@ public final class ClusterClient implements AutoCloseable {
             Duration timeout,
             ClientSession.Listener listener,
             ClientSession.Use use) {
-        ClientSession session = new ClientSession(
-                this,
-                Math.min(Durations.nanos(timeToLive), setup.limits().sessionLifeNanos()),
-                deadline(timeout),
-                listener,
-                use);
-        loop.execute(() -> {
+        long life = Durations.nanos(timeToLive);
+        ClientSession session = new ClientSession(this, life, deadline(timeout), listener, use);
+        withLimits(life > setup.limits().sessionLifeNanos(), () -> {
             if (closed || leaving) {
                 session.end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), "the client is closed"));
-            } else {
+            } else if (!session.hasEnded()) {
                 start(session, nonce);
                 session.pump();
             }
@@ -250,17 +271,28 @@ public final class ClusterClient implements AutoCloseable {
      * Duration)}.
      */
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
-        boolean ordered = setup.replies().everyMember();
-        if (ordered && query.length() > setup.limits().bundleBytes()) {
+        if (node != 0 && !setup.replies().everyMember()) {
+            mustKnow(node);
+        }
+        long by = deadline(timeout);
+        int longest = setup.replies().everyMember()
+                ? setup.limits().bundleBytes()
+                : setup.limits().clientFrameBytes() - QUERY_OVERHEAD;
+        if (known == null || query.length() <= longest) {
+            return queryBy(query, node, by);
+        }
+        CompletableFuture<Void> refreshed = new CompletableFuture<>();
+        withLimits(true, () -> deliver(() -> refreshed.complete(null)));
+        return refreshed.thenCompose(done -> queryBy(query, node, by));
+    }
+
+    private CompletableFuture<Outcome> queryBy(Bytes query, int node, long by) {
+        if (setup.replies().everyMember() && query.length() > setup.limits().bundleBytes()) {
             return CompletableFuture.completedFuture(new Outcome.Refused(
                     ErrorCode.MALFORMED.name(),
                     "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
                             + setup.limits().bundleBytes()));
         }
-        if (node != 0 && !ordered) {
-            mustKnow(node);
-        }
-        long by = deadline(timeout);
         IdempotentRequests.FrameFactory question = id -> members == null
                 ? Messages.query(setup.group(), id, query, timeoutMillis(by), node != 0)
                 : Messages.ordered(this, id, query, timeoutMillis(by));
@@ -317,7 +349,10 @@ public final class ClusterClient implements AutoCloseable {
         return () -> anyEpochSince(first, Roster::byzantine) ? ReplyRule.MATCHING.surplusNanos() : surplusNanos();
     }
 
-    /** The longest time to live of a session: {@code limits.session-life-seconds}. */
+    /**
+     * The longest time to live of a new session: {@code limits.session-life-seconds} in the newest known epoch. It can
+     * change, so count on {@link ClientSession#timeToLive} only.
+     */
     public Duration longestSession() {
         return Duration.ofNanos(setup.limits().sessionLifeNanos());
     }

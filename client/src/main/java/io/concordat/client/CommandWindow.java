@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
+import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,13 +49,39 @@ final class CommandWindow {
         this.held = held;
     }
 
-    /** The limits of a new epoch. Returns the waiting commands that no longer fit a bundle, with {@code tooLong}. */
-    List<PendingCommand> use(Limits other, Outcome.Refused tooLong) {
+    static boolean fits(Bytes command, Limits limits) {
+        return command.length() <= limits.bundleBytes() - 4;
+    }
+
+    static Outcome tooLong(Bytes command, Limits limits) {
+        return new Outcome.Refused(
+                ErrorCode.MALFORMED.name(),
+                "a command of " + command.length() + " bytes does not fit a bundle; limits.bundle-bytes is "
+                        + limits.bundleBytes());
+    }
+
+    /** The limits of a new epoch. */
+    void use(Limits other) {
         limits = other;
+    }
+
+    /** Whether the next command was never sent and fits no bundle. The commands after it wait too. */
+    boolean waitsForHigherLimit() {
+        PendingCommand command = sendAt < next ? null : firstQueued();
+        return command != null && !fits(command.bytes, limits);
+    }
+
+    /** Whether the next command has a number, and fits no bundle since the limit was lowered. */
+    boolean cannotRepeat() {
+        return sendAt < next && !fits(at(sendAt).bytes, limits);
+    }
+
+    /** Refuses the waiting commands that fit no bundle, and returns them. */
+    List<PendingCommand> refuseTooLong() {
         List<PendingCommand> decided = new ArrayList<>();
         queue.stream()
-                .filter(command -> command.bytes.length() > other.bundleBytes() - 4)
-                .forEach(command -> command.decide(tooLong, decided));
+                .filter(command -> !fits(command.bytes, limits))
+                .forEach(command -> command.decide(tooLong(command.bytes, limits), decided));
         return decided;
     }
 
@@ -99,7 +126,7 @@ final class CommandWindow {
         List<Bytes> commands = new ArrayList<>();
         while (commands.size() < limits.bundleCommands()) {
             PendingCommand command = sendAt < next ? at(sendAt) : firstQueued();
-            if (command == null || (size > 0 && size + 4 + command.bytes.length() > limits.bundleBytes())) {
+            if (command == null || size + 4 + command.bytes.length() > limits.bundleBytes()) {
                 break;
             }
             if (sendAt == next) {

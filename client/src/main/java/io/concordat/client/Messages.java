@@ -208,8 +208,16 @@ final class Messages {
         /** The results of the commands from {@code first} on, or a failure. */
         record Results(Bytes session, long first, List<Outcome> outcomes, Failure failure) implements Answer {}
 
-        /** The answer to OPEN (1), CLOSE (2) or KEEP_ALIVE (3); {@code number} is {@code first_number} on the wire. */
-        record Control(Bytes session, int kind, long number, Failure failure) implements Answer {}
+        /**
+         * The answer to OPEN (1), CLOSE (2) or KEEP_ALIVE (3); {@code number} is {@code first_number} on the wire.
+         *
+         * @param timeToLive of the session that is open now, in nanoseconds; 0 if the answer names none
+         */
+        record Control(Bytes session, int kind, long number, long timeToLive, Failure failure) implements Answer {
+            Control(Bytes session, int kind, long number, Failure failure) {
+                this(session, kind, number, 0, failure);
+            }
+        }
 
         /** An answer to the request with this id. */
         interface Named {
@@ -287,7 +295,8 @@ final class Messages {
                 if (first < 0 || first == Long.MAX_VALUE) {
                     throw new MalformedException("an answer with number " + Long.toUnsignedString(first));
                 }
-                return new Control(session, in.getKind(), first, failure);
+                long timeToLive = payload.length() == Long.BYTES ? payload.u64(0) : 0;
+                return new Control(session, in.getKind(), first, timeToLive, failure);
             }
             if (first < 1 || first > Long.MAX_VALUE - limits.bundleCommands()) {
                 throw new MalformedException("replies from number " + Long.toUnsignedString(first));

@@ -159,6 +159,7 @@ final class QuorumConnection extends Connection {
             out.raw(c.session())
                     .u32(c.kind())
                     .u64(c.number())
+                    .u64(c.timeToLive())
                     .sized(Bytes.utf8(c.failure().code()));
         }
         return Hash.of(out.toBytes());
@@ -180,7 +181,7 @@ final class QuorumConnection extends Connection {
             return new Answer.Results(r.session(), r.first(), r.outcomes(), plain(r.failure()));
         }
         if (answer instanceof Answer.Control c) {
-            return new Answer.Control(c.session(), c.kind(), c.number(), plain(c.failure()));
+            return new Answer.Control(c.session(), c.kind(), c.number(), c.timeToLive(), plain(c.failure()));
         }
         if (answer instanceof Answer.QueryAnswer q) {
             return new Answer.QueryAnswer(q.id(), q.bytes(), plain(q.failure()), q.ordered());

@@ -21,8 +21,19 @@ public final class ServiceContext {
         return new ServiceContext(client);
     }
 
+    /** Those of the newest epoch that the client knows. They can change, so do not keep them. */
     public Limits limits() {
         return client.setup.limits();
+    }
+
+    /**
+     * Asks the members whether {@link #limits} have changed. Completes normally, also if none answers. Call it before a
+     * limit refuses something.
+     */
+    public CompletableFuture<Limits> refreshLimits() {
+        CompletableFuture<Limits> present = new CompletableFuture<>();
+        client.withLimits(true, () -> deliver(() -> present.complete(limits())));
+        return present;
     }
 
     /**

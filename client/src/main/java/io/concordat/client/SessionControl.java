@@ -17,7 +17,9 @@ final class SessionControl {
     private static final int IDLE_BYTES = 8 << 10;
 
     private final ClusterClient client;
-    private long timeToLive;
+    /** What the next OPEN asks for. Once the session is open: what the group has granted, or less. */
+    volatile long timeToLive;
+
     private long openBy;
     final CompletableFuture<Void> opened = new CompletableFuture<>();
     final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -52,10 +54,20 @@ final class SessionControl {
         this.openBy = openBy;
     }
 
-    /** The group refuses to open a session with a longer life, and a new epoch may have lowered that limit. */
+    /**
+     * The group refuses to open a session with a longer life, and a new epoch may have lowered that limit. The life is
+     * never raised again, because any OPEN that has left may be the one that is executed.
+     */
     void limitLife(long nanos) {
         if (!isOpen) {
             timeToLive = Math.min(timeToLive, nanos);
+        }
+    }
+
+    /** From the answer to OPEN. It is 0 before engine revision 4, where the answer names no time. */
+    void granted(long nanos) {
+        if (!isOpen && nanos > 0) {
+            timeToLive = nanos;
         }
     }
 

@@ -79,6 +79,9 @@ final class ChangingNodes {
         /** The epoch that it names instead of the true one; then it also answers everything, with false results. */
         long claims = -1;
 
+        /** The time to live that its answers to OPEN name; 0 for none. */
+        long grants;
+
         EpochUpdate offers;
         String refusal = "";
         long applied = 50;
@@ -125,13 +128,15 @@ final class ChangingNodes {
                 Limits.DEFAULTS,
                 ClientSetup.Timeouts.DEFAULTS,
                 roster.byzantine() ? ReplyRule.MATCHING : ReplyRule.LEADER);
-        return new ClusterClient(
-                setup,
-                new KnownEpochs(
-                        first,
-                        VERIFIER,
-                        next -> Limits.DEFAULTS.with(
-                                Map.of("bundleBytes", (int) next.settings().bytes("limits.bundle-bytes", "256KiB")))));
+        return new ClusterClient(setup, new KnownEpochs(first, VERIFIER, ChangingNodes::limits));
+    }
+
+    private static Limits limits(Configuration configuration) {
+        Settings settings = configuration.settings();
+        return Limits.DEFAULTS.with(Map.of(
+                "bundleBytes", (int) settings.bytes("limits.bundle-bytes", "256KiB"),
+                "clientFrameBytes", (int) settings.bytes("limits.client-frame-bytes", "1MiB"),
+                "sessionLifeSeconds", (int) settings.number("limits.session-life-seconds", 2_592_000, 1, 1 << 30)));
     }
 
     /** The end of the present epoch, signed by {@code signers}. */
@@ -297,6 +302,8 @@ final class ChangingNodes {
                 return;
             }
             decide((Change.Decision) Change.decode(new ByteReader(bundle.payload())), reply);
+        } else if (bundle.kind() == Bundle.Kind.OPEN && node(what.node()).grants != 0) {
+            payload.u64(node(what.node()).grants);
         } else if (bundle.kind() == Bundle.Kind.QUERY) {
             payload.raw(Bytes.utf8(correct ? "read in the log" : "false"));
         } else if (bundle.kind() == Bundle.Kind.COMMANDS) {

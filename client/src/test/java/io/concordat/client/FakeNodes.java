@@ -11,6 +11,7 @@ import io.concordat.transport.Transport.ClientDialer;
 import io.concordat.transport.wire.ClientWire;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -32,7 +33,7 @@ final class FakeNodes implements ClientDialer {
     record Arrived(Wire wire, Frame frame) {
         Bundle bundle() {
             try {
-                return Bundle.decode(frame.joinedPayload(), Limits.DEFAULTS);
+                return Bundle.decode(frame.joinedPayload(), Limits.DEFAULTS.with(Map.of("bundleBytes", 4 << 20)));
             } catch (MalformedException e) {
                 throw new AssertionError(e);
             }

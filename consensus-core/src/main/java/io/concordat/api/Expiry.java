@@ -24,6 +24,14 @@ public interface Expiry {
     default void publishChange(Bytes command, Bytes reply) {}
 
     /**
+     * The cluster time at which {@code session} expires unless it is renewed; not after the present if it has ended. A
+     * machine that releases something in {@link StateMachine#sessionEnded} cannot promise it for longer.
+     */
+    default long sessionDeadline(Bytes session) {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * The revision of the engine's rules for this log entry. It is equal at all replicas: 1 for entries that were
      * written in data format 1, and otherwise that of the entry's {@link io.concordat.change.Configuration}.
      */

@@ -310,6 +310,11 @@ public final class Services implements StateMachine {
         }
 
         @Override
+        public long sessionDeadline(Bytes session) {
+            return at.sessionDeadline(session);
+        }
+
+        @Override
         public int revision() {
             return at.revision();
         }

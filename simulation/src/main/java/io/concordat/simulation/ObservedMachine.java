@@ -296,6 +296,11 @@ final class ObservedMachine implements StateMachine {
         }
 
         @Override
+        public long sessionDeadline(Bytes session) {
+            return outer.sessionDeadline(session);
+        }
+
+        @Override
         public int revision() {
             return outer.revision();
         }

@@ -70,6 +70,9 @@ final class LockAcquire implements Callable<Integer> {
             boolean held = false;
             try {
                 ClientSession opened = holder == null ? null : ClientOptions.awaitRead(holder, target.timeout());
+                if (opened != null) {
+                    SessionFile.requireLasts(opened, ttl);
+                }
                 LockOwner owner = named != null
                         ? LockCalls.owner(named)
                         : new LockOwner(Objects.requireNonNull(opened).id(), Bytes.EMPTY);
@@ -84,6 +87,10 @@ final class LockAcquire implements Callable<Integer> {
                     write.saveReceipt(connection, calls.session().id());
                 }
                 Hold hold = hold(calls, reply, began);
+                if (opened != null) {
+                    // During a wait the session is renewed by a timer, so a part of its life may have passed.
+                    hold = hold.atMost(opened.timeToLive().dividedBy(queued ? 2 : 1));
+                }
                 if (named == null && file != null && opened != null) {
                     file.write(opened);
                 }
@@ -106,7 +113,11 @@ final class LockAcquire implements Callable<Integer> {
         calls.close();
     }
 
-    private record Hold(long fence, int holds, long nanos) {}
+    private record Hold(long fence, int holds, long nanos) {
+        Hold atMost(Duration time) {
+            return new Hold(fence, holds, Math.min(nanos, time.toNanos()));
+        }
+    }
 
     /** Waits in the queue if the lock is not free. */
     private Hold hold(LockCalls calls, LockReply reply, long began) {

@@ -6,6 +6,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.client.Administration;
+import io.concordat.client.ClientSession;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
@@ -58,7 +59,10 @@ public final class LockCommands extends LockRun {
             return forceRelease(name, write);
         }
         LockCommand release = new LockCommand.Release(Bytes.utf8(name), LockCalls.owner(session), 0, 0);
-        LockReply reply = ask(write, release, null);
+        LockReply reply;
+        try (ClusterConnection connection = write.connect()) {
+            reply = ask(write, connection, release);
+        }
         if (reply instanceof LockReply.Released released) {
             int holds = released.holds();
             write.output.line(
@@ -79,16 +83,22 @@ public final class LockCommands extends LockRun {
                     Duration ttl,
             @Mixin WriteOptions write) {
         SessionFile file = SessionFile.read(write.target.directory(), session);
-        if (file != null && ttl != null && ttl.compareTo(file.expiry()) > 0) {
-            throw CommandFailed.usage(
-                    "the session expires after " + file.expiry().toSeconds() + " s without a command",
-                    "a shorter --ttl, or renew more often");
+        Duration asked = ttl == null ? Duration.ZERO : ttl;
+        LockCommand renew = new LockCommand.Renew(Bytes.utf8(name), LockCalls.owner(session), 0, asked.toNanos());
+        long longestMillis = Long.MAX_VALUE;
+        LockReply reply;
+        try (ClusterConnection connection = write.connect()) {
+            Duration timeout = write.target.timeout();
+            if (file != null) {
+                ClientSession holder = ClientOptions.awaitRead(file.open(connection.client(), timeout), timeout);
+                SessionFile.requireLasts(holder, asked);
+                longestMillis = holder.timeToLive().toMillis();
+            }
+            reply = ask(write, connection, renew);
         }
-        LockCommand renew =
-                new LockCommand.Renew(Bytes.utf8(name), LockCalls.owner(session), 0, ttl == null ? 0 : ttl.toNanos());
-        LockReply reply = ask(write, renew, file);
         if (reply instanceof LockReply.Held held) {
             long left = held.deadline() == Long.MAX_VALUE ? 0 : (held.deadline() - held.clusterNanos()) / 1_000_000;
+            left = Math.min(left, longestMillis);
             write.output.line(
                     Json.object("name", name, "renewed", true, "fence", held.fence(), "ttlMillis", left),
                     name + " renewed for " + left + " ms");
@@ -132,19 +142,12 @@ public final class LockCommands extends LockRun {
         }
     }
 
-    /** Sends {@code command}, and keeps the session of {@code holder} open. */
-    private static LockReply ask(WriteOptions write, LockCommand command, @Nullable SessionFile holder) {
-        Duration timeout = write.target.timeout();
-        try (ClusterConnection connection = write.connect()) {
-            LockCalls calls = new LockCalls(connection.client(), ClientOptions.SESSION, timeout);
-            if (holder != null) {
-                ClientOptions.awaitRead(holder.open(connection.client(), timeout), timeout);
-            }
-            LockReply reply = calls.ask(command);
-            write.saveReceipt(connection, calls.session().id());
-            calls.close();
-            return reply;
-        }
+    private static LockReply ask(WriteOptions write, ClusterConnection connection, LockCommand command) {
+        LockCalls calls = new LockCalls(connection.client(), ClientOptions.SESSION, write.target.timeout());
+        LockReply reply = calls.ask(command);
+        write.saveReceipt(connection, calls.session().id());
+        calls.close();
+        return reply;
     }
 
     /** A refusal is a result too. */

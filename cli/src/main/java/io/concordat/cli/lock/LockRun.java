@@ -111,10 +111,12 @@ abstract class LockRun extends ClientCommand {
     private int child(List<Bytes> command, HeldLock held) throws InterruptedException {
         Map<String, String> variables =
                 Map.of("CONCORDAT_FENCE", Long.toString(held.fence()), "CONCORDAT_LOCK", held.name());
+        // The cluster may have granted less than --ttl.
+        Duration lease = held.ttl();
         int status;
         try (CaughtSignals signals = new CaughtSignals(ProcessTree.sharesOurGroup());
                 ProcessTree tree = new ProcessTree(command, variables)) {
-            LeaseSupervisor supervisor = new LeaseSupervisor(tree, signals, held, grace, ttl.dividedBy(2));
+            LeaseSupervisor supervisor = new LeaseSupervisor(tree, signals, held, grace, lease.dividedBy(2));
             status = supervisor.await(leaveRunning);
             if (supervisor.lost()) {
                 throw new CommandFailed(

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code DIR/sessions/ID}, mode 0600, of a session that holds locks after the command that opened it has
- * ended. Its nonce renews the session. The session expires {@code expiry} after the last command that named it, an hour
- * at least. If {@code DIR} is read-only, the file is in the user's state directory.
+ * ended. Its nonce renews the session. The session expires {@code expiry} after the last command that named it: an hour
+ * at least, unless the cluster grants less. If {@code DIR} is read-only, the file is in the user's state directory.
  */
 record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
     private static final Duration SHORTEST = Duration.ofHours(1);
-    /** No session lasts longer than this without a command, and each command touches the file. */
-    private static final Duration LONGEST = Duration.ofDays(30);
+    /** Each command touches the file. It is kept for so long afterwards, or for the life of its session. */
+    private static final Duration KEPT = Duration.ofDays(30);
 
     /** For a session that is not open yet. */
     static SessionFile create(Path cluster, Duration ttl) {
@@ -73,6 +73,16 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
         return nonce == null ? client.openSession(expiry, timeout) : client.openSession(nonce, expiry, timeout);
     }
 
+    /** Refuses a lease that would end with its session. */
+    static void requireLasts(ClientSession holder, Duration ttl) {
+        if (ttl.compareTo(holder.timeToLive()) > 0) {
+            throw CommandFailed.usage(
+                    "the session expires after " + holder.timeToLive().toSeconds()
+                            + " s without a command, and its locks with it; limits.session-life-seconds bounds that time",
+                    "a shorter --ttl, and renew more often");
+        }
+    }
+
     private static List<Path> places(Path sessions) {
         String state = Arguments.variable("XDG_STATE_HOME");
         String home = Arguments.variable("HOME");
@@ -83,8 +93,9 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
     }
 
     void write(ClientSession opened) {
+        long life = opened.timeToLive().toSeconds();
         String text = "# A session that holds locks. This file and client.toml are enough to renew it.\n" + "nonce = \""
-                + opened.nonce().toHex() + "\"\nlife = " + expiry.toSeconds() + "\n";
+                + opened.nonce().toHex() + "\"\nlife = " + life + "\n";
         List<String> causes = new ArrayList<>();
         for (Path sessions : places(file)) {
             try {
@@ -97,15 +108,24 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
             }
         }
         Output.say("note: the session cannot be stored (" + String.join("; ", causes) + "). It ends with its locks in "
-                + expiry.toSeconds() + " s, also if they are renewed. Set XDG_STATE_HOME to a writable directory.");
+                + life + " s, also if they are renewed. Set XDG_STATE_HOME to a writable directory.");
     }
 
     private static void deleteExpired(Path sessions) throws IOException {
-        Instant oldest = Instant.now().minus(LONGEST);
         for (Path file : Volume.list(sessions)) {
-            if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
+            Duration idle = Duration.between(Files.getLastModifiedTime(file).toInstant(), Instant.now());
+            if (idle.compareTo(KEPT) > 0 && idle.toSeconds() > lifeSeconds(file)) {
                 Files.deleteIfExists(file);
             }
+        }
+    }
+
+    /** 0 for a file that cannot be read. */
+    private static long lifeSeconds(Path file) {
+        try {
+            return Long.parseLong(value(Files.readAllLines(file), "life"));
+        } catch (IOException | IllegalArgumentException e) {
+            return 0;
         }
     }
 }

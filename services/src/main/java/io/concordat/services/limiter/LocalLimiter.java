@@ -6,6 +6,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.services.ServiceLink;
+import io.concordat.services.internal.ClusterLink;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import io.concordat.services.limiter.internal.Decider;
 import java.security.SecureRandom;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides in this process, from tokens that were reserved in advance. Such a decision costs one atomic subtraction. One
@@ -33,7 +35,9 @@ public final class LocalLimiter implements AutoCloseable {
     private static final long CLOSING_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Thread renewer;
+    private final ServiceLink link;
     private final Decider decider;
+    private volatile long limitsAskedAt = System.nanoTime() - PATIENCE.toNanos();
     private final AtomicLong users = new AtomicLong(1);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -42,6 +46,7 @@ public final class LocalLimiter implements AutoCloseable {
         new SecureRandom().nextBytes(holder);
         Thread thread = new OwnedThreads().create("concordat-limiter", this::renewAll);
         this.renewer = thread;
+        this.link = link;
         this.decider =
                 new Decider(link, prefix, Bytes.wrap(holder), System::nanoTime, () -> LockSupport.unpark(thread));
     }
@@ -89,17 +94,35 @@ public final class LocalLimiter implements AutoCloseable {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("a timeout is not negative: " + timeout);
         }
-        Verdict verdict = decider.decideHere(name, cost);
+        Verdict verdict = decideHere(name, cost, timeout);
         if (verdict != null) {
             return verdict;
         }
         return Thread.currentThread().isInterrupted() ? Verdict.UNAVAILABLE : await(decider.ask(name, cost), timeout);
     }
 
+    /** The cluster may have raised the limit for names. It is asked at most once a second, as callers choose names. */
+    private @Nullable Verdict decideHere(String name, long cost, Duration timeout) {
+        try {
+            return decider.decideHere(name, cost);
+        } catch (IllegalArgumentException tooLong) {
+            long now = System.nanoTime();
+            if (!(link instanceof ClusterLink known) || now - limitsAskedAt < PATIENCE.toNanos()) {
+                throw tooLong;
+            }
+            limitsAskedAt = now;
+            Futures.await(known.context().refreshLimits(), timeout);
+            return decider.decideHere(name, cost);
+        }
+    }
+
     private static Verdict await(CompletableFuture<Verdict> verdict, Duration timeout) {
         try {
             return verdict.get(Durations.nanos(timeout), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
+            if (Futures.cause(e) instanceof IllegalArgumentException tooLong) {
+                throw new IllegalArgumentException(tooLong.getMessage(), tooLong);
+            }
             throw new IllegalStateException(Futures.cause(e).getMessage(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -50,7 +50,7 @@ final class Acquisition {
     /** Cancelling the result leaves the queue. */
     CompletableFuture<HeldLock> start() {
         LockCommand command = new LockCommand.Acquire(
-                request.key(), owner, request.need(), session.options().ttl().toNanos(), wait, number);
+                request.key(), owner, request.need(), session.askedTtl().toNanos(), wait, number);
         Duration timeout = timeToAnswer();
         CompletableFuture<LockReply> sent = session.send(command, timeout, wait > 0 ? left(wait) : timeout);
         CompletableFuture<?> unused = sent.whenComplete((reply, failure) -> {

@@ -42,6 +42,14 @@ public final class HeldLock implements AutoCloseable {
         return !released.get() && !resigned && lease.remainingNanos() > 0;
     }
 
+    /**
+     * The lease that each renewal gives: {@link LockOptions#ttl}, or half of {@code limits.session-life-seconds} if that
+     * was less when the session was opened.
+     */
+    public Duration ttl() {
+        return lease.ttl();
+    }
+
     /** How long the lock is certainly held without another renewal; zero after its loss or release. */
     public Duration remaining() {
         return released.get() || resigned ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());

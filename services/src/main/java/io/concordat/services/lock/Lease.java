@@ -7,6 +7,7 @@ import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.LockMessages.LockReply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,10 @@ final class Lease {
 
     long fence() {
         return fence;
+    }
+
+    Duration ttl() {
+        return session.options().ttl();
     }
 
     /** Returns false if this lease has ended, so that the acquisition needs a new one. */

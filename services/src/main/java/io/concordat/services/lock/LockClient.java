@@ -55,16 +55,20 @@ public final class LockClient implements AutoCloseable {
 
     /**
      * For a group that mounts the lock service. The caller closes {@code cluster}. Throws {@link
-     * IllegalArgumentException} for holds that could outlast their session, and with it the lock.
+     * IllegalArgumentException} for holds that could outlast their session, and with it the lock. Before that, it waits
+     * for the members to confirm the limit. If the limit is lowered later, leases are shortened.
      */
     public LockClient(ClusterClient cluster, LockOptions options) {
+        this.context = ServiceContext.of(cluster);
+        if (options.session().compareTo(cluster.longestSession()) > 0) {
+            Futures.await(context.refreshLimits(), options.timeout());
+        }
         if (options.session().compareTo(cluster.longestSession()) > 0) {
             throw new IllegalArgumentException("a hold of " + options.ttl() + " needs a session of " + options.session()
                     + ", but limits.session-life-seconds allows " + cluster.longestSession());
         }
         this.cluster = cluster;
         this.options = options;
-        this.context = ServiceContext.of(cluster);
         context.closeWithClient(() -> stop(true), ended);
     }
 

@@ -45,6 +45,18 @@ public record LockOptions(
         return new LockOptions(ttl, renewalPeriod, retryCount, retryDelay, limit, drift);
     }
 
+    /** These options in a session that lasts only for {@code life}: lease and renewal period shrink in proportion. */
+    LockOptions inSession(Duration life) {
+        if (life.compareTo(session()) >= 0 || life.dividedBy(2).compareTo(ttl) >= 0) {
+            return this;
+        }
+        long lease = Math.max(2, life.toNanos() / 2);
+        double part = (double) TimeUnit.NANOSECONDS.convert(renewalPeriod) / TimeUnit.NANOSECONDS.convert(ttl);
+        long period = Math.max(1, Math.min(lease - 1, (long) (lease * part)));
+        return new LockOptions(
+                Duration.ofNanos(lease), Duration.ofNanos(period), retryCount, retryDelay, timeout, drift);
+    }
+
     /** The session timeout. It is at least twice {@code ttl}, so that a session does not end before its holds. */
     Duration session() {
         Duration twice = Duration.ofNanos(TimeUnit.NANOSECONDS.convert(ttl)).multipliedBy(2);

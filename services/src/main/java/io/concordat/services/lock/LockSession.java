@@ -86,8 +86,14 @@ final class LockSession implements ClientSession.Listener {
         return acquisitions.incrementAndGet();
     }
 
+    /** The lease to ask for. */
+    Duration askedTtl() {
+        return options.ttl();
+    }
+
+    /** The options that fit the session which the cluster has granted. */
     LockOptions options() {
-        return options;
+        return options.inSession(session.timeToLive());
     }
 
     long now() {
@@ -119,7 +125,7 @@ final class LockSession implements ClientSession.Listener {
             synchronized (this) {
                 time.sample(sent, reply.clusterNanos(), early);
                 lastsUntil = Math.max(
-                        lastsUntil, sent + time.shortened(options.session().toNanos(), early));
+                        lastsUntil, sent + time.shortened(session.timeToLive().toNanos(), early));
             }
             return reply;
         });

@@ -26,12 +26,17 @@ final class BundleExecution {
     /** Sessions that one END closes at most: a batch must not take seconds. */
     private static final int MAX_ENDED = 1_000;
 
+    /** From this revision on, the answer to OPEN names the session's time to live. */
+    private static final int GRANT_REVISION = 4;
+
     private final GroupContext context;
+    private final int revision;
     private final Sessions sessions;
     private final UserMachine user;
 
-    BundleExecution(GroupContext context, Sessions sessions, UserMachine user) {
+    BundleExecution(GroupContext context, int revision, Sessions sessions, UserMachine user) {
         this.context = context;
+        this.revision = revision;
         this.sessions = sessions;
         this.user = user;
     }
@@ -154,7 +159,7 @@ final class BundleExecution {
         Session known = sessions.find(bundle.session());
         if (known != null) {
             renewInFirstRevision(known, nowNanos);
-            return BundleResult.of(bundle, 0, Bytes.EMPTY).withNumber(known.eventsAcked);
+            return opened(bundle, known);
         }
         if (sessions.hasEnded(bundle.session())) {
             return BundleResult.failed(bundle, ErrorCode.SESSION_UNKNOWN, "it has ended; open one with a new nonce");
@@ -167,8 +172,17 @@ final class BundleExecution {
             return BundleResult.failed(
                     bundle, ErrorCode.SESSION_LIMIT, sessions.size() + " sessions are open, of this key or in total");
         }
-        sessions.open(new Session(bundle.session(), bundle.clientKey(), timeToLive, proved), nowNanos);
-        return BundleResult.of(bundle, 0, Bytes.EMPTY);
+        Session fresh = new Session(bundle.session(), bundle.clientKey(), timeToLive, proved);
+        sessions.open(fresh, nowNanos);
+        return opened(bundle, fresh);
+    }
+
+    /** The first OPEN has set the time to live. A later one may ask for another, so the client is told. */
+    private BundleResult opened(Bundle bundle, Session session) {
+        Bytes granted = revision < GRANT_REVISION
+                ? Bytes.EMPTY
+                : new ByteWriter(8).u64(session.timeToLiveNanos()).toBytes();
+        return BundleResult.of(bundle, 0, granted).withNumber(session.eventsAcked);
     }
 
     /**

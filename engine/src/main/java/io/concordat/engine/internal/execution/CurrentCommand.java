@@ -20,6 +20,9 @@ final class CurrentCommand implements Command {
     private Bytes session = Bytes.EMPTY;
     private Bytes bytes = Bytes.EMPTY;
     private long number;
+    /** The session of the last command in this batch. Its bundle renews it. */
+    private Bytes renewed = Bytes.EMPTY;
+
     private final List<Emitted> emitted = new ArrayList<>();
     private final List<Change> published = new ArrayList<>();
 
@@ -34,15 +37,18 @@ final class CurrentCommand implements Command {
     /** The whole batch was rolled back. */
     void reverted(Sessions before) {
         sessions = before;
+        renewed = Bytes.EMPTY;
     }
 
     void batch(long batchIndex, long effectiveNanos) {
         index = batchIndex;
         clusterNanos = effectiveNanos;
+        renewed = Bytes.EMPTY;
     }
 
     void command(Bytes ofSession, long commandNumber, Bytes commandBytes) {
         session = ofSession;
+        renewed = ofSession;
         number = commandNumber;
         bytes = commandBytes;
     }
@@ -73,6 +79,15 @@ final class CurrentCommand implements Command {
         Session speaker = sessions.find(session);
         Session meant = sessions.find(other);
         return speaker != null && meant != null && speaker.clientKey().equals(meant.clientKey());
+    }
+
+    @Override
+    public long sessionDeadline(Bytes id) {
+        Session meant = sessions.find(id);
+        if (meant == null) {
+            return clusterNanos;
+        }
+        return id.equals(renewed) ? meant.deadlineIfRenewed(clusterNanos) : meant.deadline;
     }
 
     @Override

@@ -109,7 +109,7 @@ public final class GroupMachine {
                 : marked == null || end != null ? machines : machines.after(marked.version());
         this.user = new UserMachine(source, state, execution, quota, changes);
         this.changedByOpen = state.fingerprint() != before;
-        this.bundles = new BundleExecution(context, sessions, user);
+        this.bundles = new BundleExecution(context, revision, sessions, user);
         state.writable(false);
     }
 
@@ -338,7 +338,7 @@ public final class GroupMachine {
             facts = GroupFacts.read(state);
             execution.reverted(sessions);
             user.reverted(quota);
-            bundles = new BundleExecution(context, sessions, user);
+            bundles = new BundleExecution(context, revision, sessions, user);
         } catch (MalformedException e) {
             throw new Invariant.Violation("the state before the batch cannot be read: " + e.getMessage());
         }

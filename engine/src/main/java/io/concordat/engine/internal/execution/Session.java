@@ -116,9 +116,17 @@ final class Session {
         return clientKey;
     }
 
+    long timeToLiveNanos() {
+        return timeToLiveNanos;
+    }
+
     void renew(long nowNanos) {
+        deadline = deadlineIfRenewed(nowNanos);
+    }
+
+    long deadlineIfRenewed(long nowNanos) {
         long until = nowNanos + timeToLiveNanos;
-        deadline = until < 0 ? Long.MAX_VALUE : until;
+        return until < 0 ? Long.MAX_VALUE : until;
     }
 
     void keep(ReplyGroup group) {

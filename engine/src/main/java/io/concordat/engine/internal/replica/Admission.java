@@ -6,6 +6,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier;
+import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.replica.Backpressure.ClientShare;
 import io.concordat.engine.internal.replica.PendingBundles.Arrival;
 import io.concordat.engine.internal.replica.VerificationLane.SenderGuard;
@@ -136,7 +137,10 @@ public final class Admission {
     }
 
     private void bundle(ClientConnection client, Frame frame) throws MalformedException {
-        Bundle bundle = Bundle.decode(frame.joinedPayload(), limits);
+        // A client may still use the higher limits of an earlier epoch. A refusal tells it of the new epoch, while a
+        // closed connection would end its other sessions too.
+        boolean changed = context.groupContext().epoch() > 0;
+        Bundle bundle = Bundle.decode(frame.joinedPayload(), changed ? EpochRecords.ANY_SIZE : limits);
         ClientFrames.Refusal refusal = unacceptable(client, bundle);
         if (refusal != null) {
             client.send(context.frames().refused(bundle, refusal));
@@ -192,6 +196,10 @@ public final class Admission {
         boolean allowed = bundle.kind() != Bundle.Kind.END || client.admin() || keys.isInvitedTo(bundle);
         if (!allowed || (context.setup().signing() && !keys.maySend(bundle))) {
             return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is not enrolled for this");
+        }
+        if (bundle.payload().length() > limits.bundleBytes() || bundle.count() > limits.bundleCommands()) {
+            return new ClientFrames.Refusal(
+                    ErrorCode.MALFORMED, "the bundle exceeds limits.bundle-bytes or limits.bundle-commands");
         }
         return null;
     }

@@ -48,6 +48,8 @@ public final class StoreLink {
     private static final long SERIES_MILLIS = 20;
     /** Room in a bundle for the name of the service and the fields of a part. */
     private static final int PART_OVERHEAD = 1_024;
+    /** Under the least value of {@code limits.bundle-bytes}. For larger commands the present value is read. */
+    private static final int ALWAYS_FITS = (16 << 10) - PART_OVERHEAD;
 
     final Availability availability = new Availability();
     final ScheduledExecutorService loop;
@@ -67,7 +69,6 @@ public final class StoreLink {
     private final AtomicBoolean preparing = new AtomicBoolean();
     private volatile @Nullable Rules storedRules;
     private volatile boolean byzantine;
-    private volatile int partBytes;
     private volatile long lastWritten = System.nanoTime();
 
     /** {@code loop}: one thread for timers and short tasks. */
@@ -108,7 +109,6 @@ public final class StoreLink {
 
     private void readConfiguration() {
         byzantine = backend.context().protocol().equals("pbft");
-        partBytes = backend.context().limits().bundleBytes() - PART_OVERHEAD;
     }
 
     private void tick() {
@@ -216,7 +216,9 @@ public final class StoreLink {
 
     private CompletableFuture<StoreReply> submit(StoreCommand command) {
         Bytes encoded = Bytes.wrap(command.toByteArray());
-        int most = partBytes;
+        int most = encoded.length() <= ALWAYS_FITS
+                ? ALWAYS_FITS
+                : backend.context().limits().bundleBytes() - PART_OVERHEAD;
         CompletableFuture<Outcome> sent = encoded.length() <= most ? writes.submit(encoded) : upload(encoded, most);
         writing.incrementAndGet();
         return sent.thenApply(this::reply).whenComplete((reply, thrown) -> written());

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ public final class Decider {
     private static final int MAX_WARMING_NAMES = 20_000;
 
     private final WatchedLink link;
-    private final NameLimit nameLimit;
+    private final Supplier<NameLimit> nameLimit;
     private final String prefix;
     private final LongSupplier clock;
     private final Renewer renewer;
@@ -48,10 +49,10 @@ public final class Decider {
      */
     public Decider(ServiceLink link, String prefix, Bytes holder, LongSupplier clock, Runnable wake) {
         this.link = new WatchedLink(link, clock);
-        this.nameLimit = NameLimit.of(link);
+        this.nameLimit = () -> NameLimit.of(link);
         this.prefix = prefix;
         this.clock = clock;
-        this.renewer = new Renewer(this.link, holder, clock, wake);
+        this.renewer = new Renewer(this.link, holder, clock, wake, nameLimit);
         this.swept = clock.getAsLong();
         this.newNameAt = swept;
     }
@@ -80,15 +81,22 @@ public final class Decider {
 
     private Tokens newTokens(String name) {
         Bytes whole = Bytes.utf8(prefix + name);
-        if (!nameLimit.allows(whole)) {
-            throw new IllegalArgumentException(nameLimit.explain(ErrorCode.MALFORMED, whole));
+        if (!nameLimit.get().allows(whole)) {
+            throw wrongName(whole);
         }
         long now = clock.getAsLong();
         newNameAt = now;
         return new Tokens(whole, now, renewer::add);
     }
 
-    /** Fails with {@link IllegalStateException} if the name has no limit. Cancel it to give up. */
+    private IllegalArgumentException wrongName(Bytes whole) {
+        return new IllegalArgumentException(nameLimit.get().explain(ErrorCode.MALFORMED, whole));
+    }
+
+    /**
+     * Fails with {@link IllegalStateException} if the name has no limit, and with {@link IllegalArgumentException} if
+     * it has become too long. Cancel it to give up.
+     */
     public CompletableFuture<Verdict> ask(String name, long cost) {
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
         take(tokens(name), cost, verdict, true);
@@ -142,10 +150,13 @@ public final class Decider {
         }
     }
 
-    private static void undecided(Tokens tokens, @Nullable LimiterReply reply, CompletableFuture<Verdict> verdict) {
+    private void undecided(Tokens tokens, @Nullable LimiterReply reply, CompletableFuture<Verdict> verdict) {
         if (new LimiterReply.Refused(ErrorCode.NO_LIMIT).equals(reply)) {
             verdict.completeExceptionally(new IllegalStateException("no limit is stored for '" + tokens.name.toUtf8()
                     + "': store one for this name or a prefix with LimiterClient.store or `concordat limit set`"));
+        } else if (!nameLimit.get().allows(tokens.name)) {
+            // As an outage, it would admit every call of a program that has chosen InOutage.ADMIT.
+            verdict.completeExceptionally(wrongName(tokens.name));
         } else {
             verdict.complete(Verdict.UNAVAILABLE);
         }
@@ -154,10 +165,12 @@ public final class Decider {
     /** Sends what is due. Returns after how many nanoseconds to call it again, unless it is woken earlier. */
     public long step() {
         long now = clock.getAsLong();
+        // The group refuses a name that has become too long, so its reservation can only expire.
+        NameLimit limit = nameLimit.get();
         if (closed) {
             names.values().removeIf(tokens -> {
                 CompletableFuture<Void> unused = tokens.giveBack(now);
-                return tokens.retire();
+                return tokens.retire() || !limit.allows(tokens.name);
             });
         } else if (now - swept > SWEEP_NANOS) {
             swept = now;
@@ -165,7 +178,7 @@ public final class Decider {
             // meanwhile, it would stay slow for ever.
             boolean warming = now - newNameAt < PATIENCE_NANOS && names.size() <= MAX_WARMING_NAMES;
             long idleNanos = warming ? IDLE_WHILE_WARMING_NANOS : IDLE_NANOS;
-            names.values().removeIf(tokens -> tokens.maintain(now, idleNanos));
+            names.values().removeIf(tokens -> !limit.allows(tokens.name) || tokens.maintain(now, idleNanos));
         }
         boolean sent = renewer.sendSome(clock.getAsLong());
         // While names are in use, an outage is noticed before a caller has to wait for it.

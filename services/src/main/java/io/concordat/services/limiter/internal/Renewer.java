@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.services.internal.NameLimit;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Renewed;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the renewals that are due, many names in one command. One thread sends; any thread may add. */
@@ -30,17 +32,19 @@ final class Renewer {
     private final Bytes holder;
     private final LongSupplier clock;
     private final Runnable wake;
+    private final Supplier<NameLimit> nameLimit;
     private final ConcurrentLinkedQueue<Tokens> due = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     /** Until then the group is taken to run engine revision 2, which has no {@link Lease}. */
     private volatile long leasesFrom;
 
     /** {@code wake}: asks the sending thread to call {@link #sendSome}. */
-    Renewer(WatchedLink link, Bytes holder, LongSupplier clock, Runnable wake) {
+    Renewer(WatchedLink link, Bytes holder, LongSupplier clock, Runnable wake, Supplier<NameLimit> nameLimit) {
         this.link = link;
         this.holder = holder;
         this.clock = clock;
         this.wake = wake;
+        this.nameLimit = nameLimit;
         this.leasesFrom = clock.getAsLong();
     }
 
@@ -65,8 +69,14 @@ final class Renewer {
         int bytes = 0;
         while (some.size() < LimiterRequest.MAX_RENEWALS && bytes < MAX_COMMAND_BYTES && !due.isEmpty()) {
             Tokens tokens = due.remove();
+            Renew.Share request = tokens.request(now, lease);
+            if (!nameLimit.get().allows(tokens.name)) {
+                // The group would refuse the whole command, with the renewals of all other names.
+                complete(tokens.failed(request, true, now));
+                continue;
+            }
             some.add(tokens);
-            requests.add(tokens.request(now, lease));
+            requests.add(request);
             bytes += SHARE_BYTES + tokens.name.length();
         }
         Renew renew = new Renew(holder, Tokens.TTL_NANOS, requests);
@@ -97,9 +107,13 @@ final class Renewer {
             } else {
                 done = some.get(i).failed(requests.get(i), refused, now);
             }
-            if (done != null) {
-                done.complete(null);
-            }
+            complete(done);
+        }
+    }
+
+    private static void complete(@Nullable CompletableFuture<Void> renewal) {
+        if (renewal != null) {
+            renewal.complete(null);
         }
     }
 

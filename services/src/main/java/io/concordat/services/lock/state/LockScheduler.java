@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * and {@link #grantNext} grants the lock when it is released.
  */
 final class LockScheduler {
+    /** From this revision on, no reply promises a hold for longer than its session lasts. */
+    private static final int SESSION_BOUND_REVISION = 4;
+
     private final LockTable table;
     private final LockLimits limits;
     private final DeadlockDetector detector = new DeadlockDetector();
@@ -106,15 +109,25 @@ final class LockScheduler {
         Hold fresh = table.hold(table.lockOf(command.name(), need.of()), table.owner(owner), need.permits(), now);
         fresh.add(acquisition(command, owner, context));
         table.setLease(fresh, command.timeToLive(), ending(now, command.timeToLive()));
-        return held(fresh, now);
+        return held(fresh, context);
     }
 
     private static long ending(long now, long timeToLive) {
         return timeToLive == 0 ? Long.MAX_VALUE : now + timeToLive;
     }
 
-    private static LockReply held(Hold hold, long now) {
-        return new LockReply.Held(now, hold.id, hold.levels(), hold.deadline);
+    private static LockReply held(Hold hold, Expiry context) {
+        return new LockReply.Held(context.clusterNanos(), hold.id, hold.levels(), promised(hold, context));
+    }
+
+    /**
+     * The deadline on which the owner may count. A hold also ends with its session, which may be shorter than the owner
+     * has asked for. A hold without a deadline is known to last as long as the session.
+     */
+    private static long promised(Hold hold, Expiry context) {
+        return context.revision() < SESSION_BOUND_REVISION || hold.deadline == Long.MAX_VALUE
+                ? hold.deadline
+                : Math.min(hold.deadline, context.sessionDeadline(hold.owner.id.session()));
     }
 
     /** The number of an acquisition. Each session has its own numbers, so one of another session is ignored. */
@@ -135,7 +148,7 @@ final class LockScheduler {
         long timeToLive = deadline == Long.MAX_VALUE ? 0 : Math.max(hold.timeToLive, command.timeToLive());
         hold.add(acquisition(command, hold.owner.id, context));
         table.setLease(hold, timeToLive, deadline);
-        return held(hold, now);
+        return held(hold, context);
     }
 
     private LockReply enqueue(LockCommand.Acquire command, Lock lock, LockOwner owner, Command context) {
@@ -222,7 +235,7 @@ final class LockScheduler {
         long now = context.clusterNanos();
         long timeToLive = command.timeToLive() == 0 ? hold.timeToLive : command.timeToLive();
         table.setLease(hold, timeToLive, ending(now, timeToLive));
-        return held(hold, now);
+        return held(hold, context);
     }
 
     private LockReply cancel(LockCommand.Cancel command, Command context) {
@@ -278,10 +291,11 @@ final class LockScheduler {
         }
         served.forEach(waiter -> hold.add(waiter.wait.acquisition()));
         table.setLease(hold, deadline == Long.MAX_VALUE ? 0 : timeToLive, deadline);
+        long promised = promised(hold, context);
         int levels = 0;
         for (Waiter waiter : served) {
             levels++;
-            send(context, waiter.wait.asker(), new LockEvent.Granted(waiter.id, now, hold.id, levels, deadline));
+            send(context, waiter.wait.asker(), new LockEvent.Granted(waiter.id, now, hold.id, levels, promised));
         }
     }
 
