@@ -129,11 +129,19 @@ public interface StateMachine {
     /**
      * The state comes from a backup or from a recovered member, so later commands of the old cluster may be lost. Raise
      * each counter whose values must never repeat, such as fences or ids, to at least {@code floor}. Called once on all
-     * replicas, after all sessions have ended and before the first command. An exception stops the replica.
+     * replicas, after all sessions have ended and before the first command. A group or service that is added to a
+     * restored cluster later gets the call too: the lost cluster may have had it. An exception stops the replica.
      *
      * @param floor the wall clock of the restore, in microseconds since 1970; equal on all replicas
      */
     default void restored(long floor) {}
+
+    /**
+     * This version takes over from {@code earlierVersion} in a cluster that was restored before. The lost cluster may
+     * have run this version already, so raise the counters that it adds to at least {@code floor}. Called as {@link
+     * #restored} is, before the first command of this version, but sessions continue.
+     */
+    default void restoredBefore(long floor, String earlierVersion) {}
 
     /**
      * The state is final up to the batch {@code index}: nothing of it is rolled back. Called after each batch, and when
@@ -157,9 +165,9 @@ public interface StateMachine {
      * at one member return the same object. Called before {@link #open}, which finds the store at the same index as the
      * keyed state. The machine may use both, but not {@link #freeze}.
      *
-     * <p>Only {@link #apply}, {@link #expire}, {@link #sessionEnded} and {@link #restored} may write to the store. An
-     * exception in them or in {@link #nextDeadline} stops the replica: it may come from the disk of this member alone,
-     * and writes to the store cannot be undone. So answer a bad command with a reply.
+     * <p>Only {@link #apply}, {@link #expire}, {@link #sessionEnded}, {@link #restored} and {@link #restoredBefore} may
+     * write to the store. An exception in them or in {@link #nextDeadline} stops the replica: it may come from the disk
+     * of this member alone, and writes to the store cannot be undone. So answer a bad command with a reply.
      */
     default @Nullable DurableStore durableStore() {
         return null;

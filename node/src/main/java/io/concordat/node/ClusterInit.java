@@ -2,6 +2,7 @@ package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.files.ClientFile;
@@ -269,6 +270,9 @@ public record ClusterInit(
             if (address != null && HostAddress.parse(address, -1).port() >= 0) {
                 throw ConfigRefused.usage(key + " = '" + address + "' has a port", "a host alone, and --base-port");
             }
+        }
+        if (settingsOf(ConfigKey.Scope.CLUSTER).containsKey(RestoreFloor.KEY)) {
+            throw ConfigRefused.usage(RestoreFloor.KEY + " cannot be set", "--floor of restore or recover");
         }
         Protocols.checkSettings(protocol, Settings.of(settingsOf(ConfigKey.Scope.CLUSTER)));
     }

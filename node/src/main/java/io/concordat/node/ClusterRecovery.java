@@ -1,11 +1,13 @@
 package io.concordat.node;
 
 import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.MachineVersions;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.UserMachine;
@@ -16,11 +18,13 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
+import io.concordat.remote.ClusterStatus;
+import io.concordat.remote.ConcordatClient;
 import io.concordat.storage.StoppedDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +45,12 @@ import org.jspecify.annotations.Nullable;
  * directory. If the process dies meanwhile, a second run finishes the work. Not thread-safe.
  */
 public final class ClusterRecovery {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+
     private final Path home;
     private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
     private @Nullable Path secret;
+    private long leastFloor;
     private Runnable beforeStep = () -> {};
 
     private ClusterRecovery(Path home) {
@@ -70,6 +77,15 @@ public final class ClusterRecovery {
         return this;
     }
 
+    /**
+     * Fences and revisions continue above {@code least}, also if the wall clock in microseconds is lower. It is needed
+     * if this clock is behind, or if an earlier restore has run under a clock that was ahead.
+     */
+    public ClusterRecovery floor(long least) {
+        leastFloor = least;
+        return this;
+    }
+
     /** {@code step} runs before each file is moved, so that a test can stop the work there. */
     ClusterRecovery beforeStep(Runnable step) {
         beforeStep = step;
@@ -77,10 +93,11 @@ public final class ClusterRecovery {
     }
 
     /**
-     * If the directory above is that of the whole cluster, its {@code cluster.toml} is replaced too. Without an {@code
-     * admin.toml} there or in the member's directory, a new one is written to the latter.
+     * If the directory above is that of the whole cluster, its {@code cluster.toml} is replaced too. Without a valid
+     * {@code admin.toml} there or in the member's directory, a new one is written to the latter.
      *
-     * @throws ConfigRefused if a file or a machine is missing or wrong; then nothing was changed
+     * @throws ConfigRefused if a file or a machine is missing or wrong, or the other members have a quorum; then
+     *     nothing was changed
      * @throws IOException also if the directory is damaged or in use
      */
     public RestoredCluster run() throws IOException {
@@ -100,6 +117,7 @@ public final class ClusterRecovery {
     }
 
     private void prepare(NodeDirectory directory, StoppedDirectory data, HomeSwap swap) throws IOException {
+        requireNoQuorum();
         ClusterFile first = directory.epochs().first();
         Survivor survivor;
         try (Disk disk = data.read(first.id(), directory.own().node())) {
@@ -109,13 +127,14 @@ public final class ClusterRecovery {
         Configuration newest = survivor.configuration();
         List<EnrolledClient> clients = new ArrayList<>(newest.clients());
         ClientFile admin =
-                hasAdministrator(first) ? null : new ClientFile(Ed25519Key.generate(new SecureRandom()), true);
+                hasAdministrator(first, newest) ? null : new ClientFile(Ed25519Key.generate(new SecureRandom()), true);
         if (admin != null) {
             clients.add(new EnrolledClient("", admin.key().publicKey(), true));
         }
+        long floor = new FloorChoice(Instant.now(), leastFloor).after(RestoreFloor.of(newest.settings()));
         // PBFT needs four members, and only a running cluster can add them.
         SuccessorCluster cluster = new SuccessorCluster(
-                newest.withRoster(new Roster("raft", List.of(self))).withClients(clients), Instant.now(), secret);
+                newest.withRoster(new Roster("raft", List.of(self))).withClients(clients), floor, secret);
         Path fresh = swap.begin();
         cluster.write(node -> fresh, survivor);
         if (admin != null) {
@@ -124,10 +143,40 @@ public final class ClusterRecovery {
         swap.commit(first.id(), cluster.result(survivor.indexes()));
     }
 
-    /** The administrator's key may have been lost with the other machines. */
-    private boolean hasAdministrator(ClusterFile first) {
+    /** The administrator's key may have been lost with the other machines, and the file that is left may be revoked. */
+    private boolean hasAdministrator(ClusterFile first, Configuration newest) {
         Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
-        return Files.exists(home.resolve(ClientFile.ADMIN))
-                || (shared != null && Files.exists(shared.resolve(ClientFile.ADMIN)));
+        return isAdministrator(home, newest) || (shared != null && isAdministrator(shared, newest));
+    }
+
+    private static boolean isAdministrator(Path directory, Configuration newest) {
+        try {
+            Bytes key =
+                    ClientFile.read(directory.resolve(ClientFile.ADMIN)).key().publicKey();
+            // The key of a secret follows from the cluster's id, so it ends with the old cluster.
+            return newest.clients().stream()
+                    .anyMatch(client -> client.admin()
+                            && !client.isOfSecret()
+                            && client.key().equals(key));
+        } catch (ConfigRefused missingOrDamaged) {
+            return false;
+        }
+    }
+
+    /** Beside a cluster that works, a recovered one would give each lock a second holder. */
+    private void requireNoQuorum() {
+        boolean available;
+        try (ConcordatClient client = ConcordatClient.connect(home.resolve(ClientFile.NAME))) {
+            ClusterStatus status = client.status(STATUS_TIMEOUT).join();
+            available = status.groups().stream().anyMatch(group -> status.leader(group) != 0);
+        } catch (IllegalArgumentException noUsableIdentity) {
+            return;
+        }
+        if (available) {
+            throw ConfigRefused.usage(
+                    "the other members are running and have a quorum, so a recovery would make a second cluster;"
+                            + " nothing was changed",
+                    "a start of this member, or a stop of all members for good before `concordat recover`");
+        }
     }
 }

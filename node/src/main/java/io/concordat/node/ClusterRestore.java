@@ -6,6 +6,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.config.Settings;
 import io.concordat.files.BackupFile;
 import io.concordat.files.BackupHead;
@@ -28,8 +29,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,15 +51,13 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterRestore {
     private static final int USUAL_PORT = 7400;
 
-    /** Between the machines of backup and restore. */
-    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
-
     private final Path file;
     private final SortedMap<String, String> settings = new TreeMap<>();
     private List<String> hosts = List.of();
     private @Nullable Integer basePort;
     private @Nullable Integer nodes;
     private @Nullable Path secret;
+    private long leastFloor;
     private Clock clock = Clock.systemUTC();
 
     private ClusterRestore(Path file) {
@@ -102,6 +99,15 @@ public final class ClusterRestore {
         return this;
     }
 
+    /**
+     * Fences and revisions continue above {@code least}, also if the wall clock in microseconds is lower. It is needed
+     * if this clock is behind, or if an earlier restore has run under a clock that was ahead.
+     */
+    public ClusterRestore floor(long least) {
+        leastFloor = least;
+        return this;
+    }
+
     ClusterRestore clock(Clock other) {
         clock = other;
         return this;
@@ -139,7 +145,7 @@ public final class ClusterRestore {
             clients.values()
                     .forEach(each ->
                             enrolled.add(new EnrolledClient("", each.key().publicKey(), each.admin())));
-            SuccessorCluster cluster = new SuccessorCluster(wanted.withClients(enrolled), now(backup.head()), secret);
+            SuccessorCluster cluster = new SuccessorCluster(wanted.withClients(enrolled), floor(backup.head()), secret);
 
             return OutputDirectory.fill(directory, () -> {
                 ClusterInit.requireNew(directory);
@@ -232,15 +238,14 @@ public final class ClusterRestore {
         return all;
     }
 
-    private Instant now(BackupHead head) {
-        Instant now = clock.instant();
-        if (now.plus(CLOCK_SKEW).isBefore(head.taken())) {
-            throw ConfigRefused.usage(
-                    "the clock of this machine shows " + now + ", and the backup was taken at " + head.taken()
-                            + ". New fences follow from the clock, and could repeat",
-                    "a machine with the right time");
-        }
-        return now;
+    private long floor(BackupHead head) {
+        FloorChoice choice = new FloorChoice(clock.instant(), leastFloor);
+        choice.compareWith(head.taken());
+        long earlier = RestoreFloor.of(head.configuration().settings());
+        // Only a restore hands over without a ready member. Release 0.3 has kept no floor; it was before the backup.
+        boolean restored = head.history().epoch() > 0
+                && head.history().into(1).handover().ready().isEmpty();
+        return choice.after(earlier == 0 && restored ? FloorChoice.micros(head.taken()) : earlier);
     }
 
     private static Path home(Path directory, int node) {

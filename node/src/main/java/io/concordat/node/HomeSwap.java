@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
@@ -145,6 +146,9 @@ final class HomeSwap {
         DurableFiles.createDirectories(kept);
         DurableFiles.replace(kept.resolve(NodeFile.NAME), Files.readString(home.resolve(NodeFile.NAME)));
         move(home.resolve(ClusterFile.NAME), kept);
+        if (Files.exists(home.resolve(WHOLE).resolve(ClientFile.ADMIN))) {
+            move(home.resolve(ClientFile.ADMIN), kept);
+        }
         for (Path entry : Volume.list(home)) {
             if (String.valueOf(entry.getFileName()).matches("data|epochs|origin|node(-\\p{XDigit}{16})?\\.key")) {
                 move(entry, kept);

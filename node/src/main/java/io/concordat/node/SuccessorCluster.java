@@ -8,6 +8,8 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.RestoreFloor;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Signer.Ed25519Signer;
@@ -27,8 +29,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ final class SuccessorCluster {
      * @param wanted with voters only, whose keys are replaced
      * @param secret the file of a cluster that has formed from a secret; null ends the power of that secret
      */
-    SuccessorCluster(Configuration wanted, Instant now, @Nullable Path secret) {
+    SuccessorCluster(Configuration wanted, long floor, @Nullable Path secret) {
         SecureRandom random = new SecureRandom();
         byte[] id = new byte[GroupContext.CLUSTER_ID_LENGTH];
         random.nextBytes(id);
@@ -83,17 +83,20 @@ final class SuccessorCluster {
         Roster highest = new Roster(
                 roster.protocol(),
                 List.of(new ClusterMember(wanted.lastNode(), members.get(0).key(), true, "", 0, 0, "")));
-        this.next = Configuration.first(
-                        highest, clients(wanted, Bytes.wrap(id), secret), groups, wanted.settings(), wanted.revision())
-                .withRoster(roster)
-                .next();
+        TreeMap<String, String> agreed = new TreeMap<>(wanted.settings().values());
+        agreed.remove(RestoreFloor.KEY);
+        Configuration origin = Configuration.first(
+                        highest, clients(wanted, Bytes.wrap(id), secret), groups, Settings.of(agreed), Revisions.NEWEST)
+                .withRoster(roster);
+        this.next = RestoreFloor.keptIn(origin.next(), floor);
         if (next.encode().length() > Configuration.MAX_BYTES) {
             throw ConfigRefused.usage("there is no room for the keys of further clients", "fewer nodes");
         }
         ConfigurationChecks.ofStart(next);
-        this.first =
-                new ClusterFile(Bytes.wrap(id), "", List.of(), List.of(), List.of(), List.of(), Settings.NONE).at(next);
-        this.floor = ChronoUnit.MICROS.between(Instant.EPOCH, now);
+        // The file has no floor, because clients of release 0.3 refuse a key that they do not know.
+        this.first = new ClusterFile(Bytes.wrap(id), "", List.of(), List.of(), List.of(), List.of(), Settings.NONE)
+                .at(origin);
+        this.floor = floor;
     }
 
     /** The key of a secret follows from the cluster's id, so the old one is of no use. */

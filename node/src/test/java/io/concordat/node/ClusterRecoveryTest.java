@@ -82,6 +82,39 @@ class ClusterRecoveryTest {
     }
 
     @Test
+    void aMemberOfAClusterThatHasAQuorumIsNotRecovered() throws Exception {
+        try (TicketCluster cluster =
+                TicketCluster.init(home.resolve("c"), "raft", 3).startAll()) {
+            cluster.add(7);
+            cluster.stop(3);
+            cluster.add(1);
+            Bytes id = cluster.file().id();
+            assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("have a quorum");
+            assertThat(cluster.file().id()).isEqualTo(id);
+        }
+    }
+
+    @Test
+    void anAdministratorsFileWhoseKeyIsNotEnrolledIsReplacedAndKept() throws Exception {
+        TicketCluster cluster = stoppedWithSevenOrders();
+        Path stale = cluster.home(1).resolve(ClientFile.ADMIN);
+        String text = new ClientFile(Ed25519Key.generate(new SecureRandom()), true).write();
+        Files.delete(cluster.directory.resolve(ClientFile.ADMIN));
+        SecretFile.create(stale, text);
+        Path kept = cluster.home(1)
+                .resolve("before-recovery-" + cluster.file().id().toHex().substring(0, 8));
+
+        recovery(cluster.home(1)).run();
+
+        assertThat(kept.resolve(ClientFile.ADMIN)).hasContent(text);
+        try (cluster;
+                ConcordatAdmin admin = ConcordatAdmin.connect(stale)) {
+            cluster.startAll().add(0);
+            assertThat(admin.set("limits.name-bytes", "100").epoch()).isEqualTo(2);
+        }
+    }
+
+    @Test
     void theNewestConfigurationAndGroupsThatWereAddedSurvive() throws Exception {
         TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1);
         Configuration last;
@@ -94,13 +127,15 @@ class ClusterRecoveryTest {
             last = admin.set("limits.name-bytes", "100");
             cluster.add(1);
         }
-        recovery(cluster.home(1)).run();
+        long floor = recovery(cluster.home(1)).run().floor();
         try (cluster;
                 ConcordatAdmin admin = cluster.startAll().admin()) {
             assertThat(cluster.add(0)).isEqualTo(8);
             assertThat(TicketCluster.add(cluster.client().group("more"), 0)).isEqualTo(3);
             assertThat(admin.configuration().clients()).isEqualTo(last.clients());
-            assertThat(admin.configuration().settings()).isEqualTo(last.settings());
+            assertThat(admin.configuration().settings())
+                    .isEqualTo(last.withSetting("restore.floor", Long.toString(floor))
+                            .settings());
         }
     }
 

@@ -18,6 +18,8 @@ import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
+import io.concordat.services.lock.LockClient;
+import io.concordat.services.lock.LockOptions;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +28,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +110,61 @@ class ClusterRestoreTest {
                 ticket = again.ticket();
             }
         }
+    }
+
+    private static Clock ahead(int days) {
+        return Clock.offset(Clock.systemUTC(), Duration.ofDays(days));
+    }
+
+    @Test
+    void aBackupThatIsDatedInTheFutureIsRestoredWithFloorsThatGrow() throws Exception {
+        long first = ClusterRestore.from(saved)
+                .clock(ahead(-9))
+                .into(home.resolve("a"))
+                .floor();
+        long second = ClusterRestore.from(saved)
+                .clock(ahead(-8))
+                .into(home.resolve("b"))
+                .floor();
+        long third = ClusterRestore.from(saved).into(home.resolve("c")).floor();
+        long raised = ClusterRestore.from(saved)
+                .floor(2 * third)
+                .into(home.resolve("d"))
+                .floor();
+        assertThat(List.of(first, second, third, raised))
+                .isSorted()
+                .doesNotHaveDuplicates()
+                .endsWith(2 * third);
+    }
+
+    @Test
+    void locksThatAreAddedLaterStartAboveTheFloorAlsoAfterAClockThatWasAhead() throws Exception {
+        Path file = home.resolve("second.backup");
+        long floor = ClusterRestore.from(saved)
+                .clock(ahead(365))
+                .into(home.resolve("first"))
+                .floor();
+        long fence;
+        try (TicketCluster first = new TicketCluster(home.resolve("first")).startAll();
+                ConcordatAdmin admin = first.admin()) {
+            admin.backup(file);
+            assertThatThrownBy(() -> admin.set("restore.floor", "1")).hasMessageContaining("cannot change");
+            fence = fenceOfANewGroup(first, admin);
+            assertThat(fence).isEqualTo(floor + 1);
+        }
+        ClusterRestore.from(file).into(home.resolve("second"));
+        try (TicketCluster second = new TicketCluster(home.resolve("second")).startAll();
+                ConcordatAdmin admin = second.admin()) {
+            assertThat(fenceOfANewGroup(second, admin)).isGreaterThan(fence);
+            assertThat(second.file().settings().values()).doesNotContainKey("restore.floor");
+        }
+    }
+
+    private static long fenceOfANewGroup(TicketCluster cluster, ConcordatAdmin admin) {
+        admin.addGroup("jobs", List.of("lock"));
+        return LockClient.of(cluster.client().group("jobs"), LockOptions.DEFAULTS)
+                .acquire("a", TicketCluster.PATIENCE)
+                .fence();
     }
 
     @Test
@@ -217,7 +276,9 @@ class ClusterRestoreTest {
     @Test
     void wrongOptionsAndAWrongClockAreRefusedBeforeAnythingIsWritten() {
         Map<String, ClusterRestore> wrong = Map.of(
-                "could repeat", ClusterRestore.from(saved).clock(Clock.offset(Clock.systemUTC(), Duration.ofDays(-1))),
+                "could repeat", ClusterRestore.from(saved).clock(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC)),
+                "in microseconds", ClusterRestore.from(saved).floor(Long.MAX_VALUE),
+                "--floor", ClusterRestore.from(saved).set("restore.floor", "5"),
                 "jvm.heap", ClusterRestore.from(saved).set("jvm.heep", "1GiB"),
                 "cannot be set", ClusterRestore.from(saved).set("services", "counter"),
                 "no protocol", ClusterRestore.from(saved).set("protocol", "paxos"),

@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
@@ -96,6 +97,10 @@ public record ClusterFile(
                         origin + ": " + key + " has no effect under [settings]",
                         "protocol at the top of the file, services and further groups under [[group]]");
             }
+        }
+        if (settings.containsKey(RestoreFloor.KEY)) {
+            throw ConfigRefused.usage(
+                    origin + ": " + RestoreFloor.KEY + " has no effect in a file", "--floor of restore or recover");
         }
         settings.replaceAll((key, value) -> ConfigKeys.named(key).portable(value));
         toml.allowOnly("here", PLAIN);

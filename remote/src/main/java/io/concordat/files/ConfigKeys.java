@@ -10,6 +10,7 @@ import static io.concordat.files.ConfigKey.Scope.NODE;
 
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
@@ -68,6 +69,9 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, TEXT, "groups", "")
                     .means("Groups beside main, separated by commas, whose state machines a program brings: every"
                             + " member calls Concordat.node(directory).host(name, machine)."),
+            ConfigKey.of(CLUSTER, NUMBER, RestoreFloor.KEY, "", "0 to " + RestoreFloor.MOST)
+                    .means("Fences and revisions continue above it, also in groups and services that are added later."
+                            + " Only restore and recover set it; no file holds it."),
             ConfigKey.of(CLUSTER, FLAG, "tls", "true").means("TLS 1.3 with pinned keys on every connection."),
             ConfigKey.of(CLUSTER, FLAG, "signatures", "true").means("Whether promises and bundles are signed."),
             ConfigKey.of(CLUSTER, DURATION, "raft.election-timeout", "500ms", "50ms to 60s")

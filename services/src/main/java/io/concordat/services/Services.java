@@ -226,6 +226,36 @@ public final class Services implements StateMachine {
         mounted.values().forEach(machine -> machine.restored(floor));
     }
 
+    /** A service that {@code earlierVersion} lacks is new, and has not had the floor yet. */
+    @Override
+    public void restoredBefore(long floor, String earlierVersion) {
+        forEach((name, machine) -> {
+            String earlier = versionIn(earlierVersion, name);
+            if (earlier == null) {
+                machine.restored(floor);
+            } else if (!earlier.equals(machine.version())) {
+                machine.restoredBefore(floor, earlier);
+            }
+        });
+    }
+
+    /** The part of a {@link #version} that belongs to one service; null if it has none. */
+    private @Nullable String versionIn(String whole, String service) {
+        String all = ", " + whole;
+        int at = all.indexOf(", " + service + " ");
+        if (at < 0) {
+            return null;
+        }
+        int from = at + service.length() + 3;
+        // A version may hold commas itself, so it ends only at the name of another service.
+        int end = mounted.keySet().stream()
+                .mapToInt(prefix -> all.indexOf(", " + name(prefix) + " ", from))
+                .filter(next -> next >= 0)
+                .min()
+                .orElse(all.length());
+        return all.substring(from, end);
+    }
+
     /** A service that throws does not keep the others from the call. */
     @Override
     public void settled(long index, long clusterNanos) {

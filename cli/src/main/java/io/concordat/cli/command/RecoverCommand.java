@@ -66,6 +66,9 @@ public final class RecoverCommand extends ResultCommand {
     @Mixin
     private SecretOption secret = new SecretOption();
 
+    @Mixin
+    private FloorOption floor = new FloorOption();
+
     @Override
     public Integer call() throws IOException {
         int node = NodeFile.read(home).node();
@@ -78,6 +81,7 @@ public final class RecoverCommand extends ResultCommand {
             recovery.host(machine.substring(0, at), supplier(machine.substring(at + 1)));
         }
         secret.file().ifPresent(recovery::secret);
+        recovery.floor(floor.least);
         if (!yes) {
             confirm();
         }

@@ -68,6 +68,9 @@ public final class RestoreCommand extends ResultCommand {
     @Mixin
     private SecretOption secret = new SecretOption();
 
+    @Mixin
+    private FloorOption floor = new FloorOption();
+
     @Override
     public Integer call() throws IOException {
         ClusterRestore restore = ClusterRestore.from(file).hosts(hosts);
@@ -82,6 +85,7 @@ public final class RestoreCommand extends ResultCommand {
         }
         settings.forEach(restore::set);
         secret.file().ifPresent(restore::secret);
+        restore.floor(floor.least);
         RestoredCluster made = restore.into(directory);
         String advice = GroupSize.advice(made.protocol(), made.nodes().size());
         if (!advice.isEmpty()) {

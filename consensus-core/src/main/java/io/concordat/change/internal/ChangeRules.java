@@ -37,6 +37,11 @@ public final class ChangeRules {
         if (next.clients().stream().noneMatch(EnrolledClient::admin)) {
             return "no administrator would be left; add another one first";
         }
+        if (!present.settings()
+                .text(RestoreFloor.KEY, "")
+                .equals(next.settings().text(RestoreFloor.KEY, ""))) {
+            return RestoreFloor.KEY + " cannot change in a running cluster; restore and recover set it";
+        }
         for (String flag : FIXED_FLAGS) {
             if (present.settings().flag(flag, true) != next.settings().flag(flag, true)) {
                 return flag + " cannot change in a running cluster";

@@ -78,6 +78,12 @@ public final class DiagnosedMachine implements StateMachine {
         run("restored", new Call("restored() with the floor", floor, Bytes.EMPTY, 0), () -> machine.restored(floor));
     }
 
+    @Override
+    public void restoredBefore(long floor, String earlierVersion) {
+        Call call = new Call("restoredBefore() with the floor", floor, Bytes.EMPTY, 0);
+        run("restoredBefore", call, () -> machine.restoredBefore(floor, earlierVersion));
+    }
+
     private void advance(Expiry to) {
         if (to.clusterNanos() != clusterNanos) {
             timersKnown = clusterNanos >= 0;

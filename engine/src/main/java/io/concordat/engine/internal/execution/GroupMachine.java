@@ -13,6 +13,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
@@ -57,6 +58,10 @@ public final class GroupMachine {
 
     private final GroupContext context;
     private final int revision;
+    private final long floor;
+    /** The machine's version in the epoch before, if this state is the base of its epoch. */
+    private final @Nullable String earlierVersion;
+
     private final MerkleState state;
     private final StateQuota.Bounds bounds;
     private final UserMachine user;
@@ -91,6 +96,7 @@ public final class GroupMachine {
         this.context = context;
         this.state = state;
         this.revision = Revisions.of(settings);
+        this.floor = RestoreFloor.of(settings);
         this.bounds = StateQuota.Bounds.of(settings, context.group());
         StateQuota quota = new StateQuota(state, bounds);
         this.sessions = new Sessions(state, limits, quota);
@@ -101,12 +107,13 @@ public final class GroupMachine {
         execution.batch(facts.index(), facts.effectiveNanos());
         EpochEnd marked = EpochEnd.read(state);
         this.end = marked != null && marked.ends(context) ? marked : null;
+        this.earlierVersion = marked == null || end != null ? null : marked.version();
         int before = state.fingerprint();
         state.writable(true);
         Restoration restored = Restoration.read(state);
         MachineSource source = restored != null
                 ? machines.withNewRules(restored.newRules())
-                : marked == null || end != null ? machines : machines.after(marked.version());
+                : earlierVersion == null ? machines : machines.after(earlierVersion);
         this.user = new UserMachine(source, state, execution, quota, changes);
         this.changedByOpen = state.fingerprint() != before;
         this.bundles = new BundleExecution(context, revision, sessions, user);
@@ -279,7 +286,7 @@ public final class GroupMachine {
             membership = next;
             state.put(GroupFacts.CONFIGURATION_KEY, next.encode());
             EpochEnd.remove(state);
-            finishRestoration();
+            giveFloor();
         }
         // Results that have left are final, so their commands run as they did the first time.
         int answered = results.handedOver;
@@ -307,7 +314,8 @@ public final class GroupMachine {
         return askDeadline(false) || !mayRepeat || user.hasOwnStructure();
     }
 
-    private void finishRestoration() {
+    /** At the first entry of an epoch. In a restored cluster, all code gets the floor before its first command. */
+    private void giveFloor() {
         Restoration restored = Restoration.read(state);
         if (restored != null) {
             Restoration.remove(state);
@@ -315,6 +323,10 @@ public final class GroupMachine {
                 bundles.end(open);
             }
             user.restored(restored.floor());
+        } else if (floor > 0 && facts.index() == 0) {
+            user.restored(floor);
+        } else if (floor > 0 && earlierVersion != null && !earlierVersion.equals(user.version())) {
+            user.restoredBefore(floor, earlierVersion);
         }
     }
 

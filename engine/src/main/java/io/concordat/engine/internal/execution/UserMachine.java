@@ -281,12 +281,20 @@ public final class UserMachine {
                 () -> machine.sessionEnded(session.id(), moment));
     }
 
-    /** A failure stops the replica: without this call, values that must never repeat would. */
     void restored(long floor) {
+        giveFloor("restored", () -> machine.restored(floor));
+    }
+
+    void restoredBefore(long floor, String earlierVersion) {
+        giveFloor("restoredBefore", () -> machine.restoredBefore(floor, earlierVersion));
+    }
+
+    /** A failure stops the replica: without this call, values that must never repeat would. */
+    private void giveFloor(String method, Runnable call) {
         long before = state.bytes();
         try {
-            calls.writing("restored", () -> {
-                machine.restored(floor);
+            calls.writing(method, () -> {
+                call.run();
                 return true;
             });
         } catch (MachineFailure e) {

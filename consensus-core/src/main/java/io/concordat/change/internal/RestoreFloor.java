@@ -1,0 +1,40 @@
+package io.concordat.change.internal;
+
+import io.concordat.change.Configuration;
+import io.concordat.config.Settings;
+
+/**
+ * The number above which a restored or recovered cluster continues its fences, revisions and ids. The lost cluster may
+ * have had groups and services that the backup lacks, so the floor stays in the agreed settings for those added later.
+ */
+public final class RestoreFloor {
+    public static final String KEY = "restore.floor";
+
+    /** JSON parsers keep whole numbers exact up to here. As a time in microseconds it is the year 2255. */
+    public static final long MOST = 1L << 53;
+
+    private RestoreFloor() {}
+
+    /** 0 for a cluster that was never restored, or only by release 0.3. */
+    public static long of(Settings agreed) {
+        return agreed.number(KEY, 0, 0, MOST);
+    }
+
+    /**
+     * {@code wanted} as the configuration of a restored cluster. It executes no old log, so it begins with the newest
+     * revision as every new cluster does. Earlier revisions cannot keep a floor.
+     */
+    public static Configuration keptIn(Configuration wanted, long floor) {
+        return wanted.withRevision(Revisions.NEWEST).withSetting(KEY, Long.toString(floor));
+    }
+
+    /**
+     * The floor for the successor of a cluster with the floor {@code earlier}. It is the wall clock, because that grows
+     * from one restore to the next, whichever backups they use. If the clock has not passed {@code earlier}, one of the
+     * two clocks was wrong. Then the clock is added in milliseconds: that is more than any cluster has counted since,
+     * and it still grows.
+     */
+    public static long after(long earlier, long nowMicros) {
+        return nowMicros > earlier ? nowMicros : earlier + nowMicros / 1_000;
+    }
+}
