@@ -22,7 +22,8 @@ module io.concordat.engine {
             io.concordat.simulation,
             io.concordat.storage;
     exports io.concordat.engine.internal.restore to
-            io.concordat.node;
+            io.concordat.node,
+            io.concordat.simulation;
     exports io.concordat.engine.internal.snapshot to
             io.concordat.node,
             io.concordat.simulation,

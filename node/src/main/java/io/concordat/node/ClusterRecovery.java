@@ -11,6 +11,7 @@ import io.concordat.change.internal.RestoreFloor;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.UserMachine;
+import io.concordat.engine.internal.restore.ReplayedNode;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
@@ -119,9 +120,9 @@ public final class ClusterRecovery {
     private void prepare(NodeDirectory directory, StoppedDirectory data, HomeSwap swap) throws IOException {
         requireNoQuorum();
         ClusterFile first = directory.epochs().first();
-        Survivor survivor;
+        ReplayedNode survivor;
         try (Disk disk = data.read(first.id(), directory.own().node())) {
-            survivor = new Survivor(directory, disk, new MachineCatalog(machines, true));
+            survivor = new Survivor(directory, disk, new MachineCatalog(machines, true)).replay();
         }
         ClusterMember self = directory.self(directory.epochs().known()).asVoter(true);
         Configuration newest = survivor.configuration();

@@ -14,9 +14,9 @@ import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.engine.disk.Disk;
-import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.restore.RestoredGroup;
+import io.concordat.engine.internal.restore.SavedStates;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
@@ -47,16 +47,6 @@ final class SuccessorCluster {
     private final Configuration next;
     private final ClusterFile first;
     private final long floor;
-
-    /** The state of each group, asked for one after the other. */
-    interface States {
-        FrozenGroup of(GroupDefinition group) throws IOException;
-
-        /** Whether other versions than those of {@code group} have written its state. */
-        default boolean newRules(GroupDefinition group) {
-            return false;
-        }
-    }
 
     /**
      * Throws {@link ConfigRefused}.
@@ -119,7 +109,7 @@ final class SuccessorCluster {
     }
 
     /** Writes data, key, epochs and {@code cluster.toml} of each node. Returns the history for clients. */
-    EpochHistory write(IntFunction<Path> homes, States states) throws IOException {
+    EpochHistory write(IntFunction<Path> homes, SavedStates states) throws IOException {
         SortedMap<Integer, Disk> disks = new TreeMap<>();
         EpochHistory history = first.history();
         try {

@@ -47,6 +47,9 @@ final class SimulationRun {
         while (time.now() < end && !cluster.invariants.checks.broken()) {
             time.runUntil(Math.min(end, time.now() + SLICE));
         }
+        if (!cluster.invariants.checks.broken()) {
+            SeededRestores.run(cluster, seed);
+        }
         return finish();
     }
 

@@ -12,6 +12,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
@@ -64,6 +65,10 @@ public final class LogReplay {
         int self();
 
         Supplier<StateMachine> machines(GroupDefinition group, Settings agreed);
+
+        default Verifier verifier() {
+            return new Ed25519Verifier();
+        }
     }
 
     /**
@@ -154,7 +159,7 @@ public final class LogReplay {
     }
 
     private void judgeChanges() {
-        machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), new Ed25519Verifier()));
+        machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), code.verifier()));
     }
 
     /** The newest intact snapshot that the log continues; null if execution begins with the first entry. */

@@ -9,6 +9,7 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.crypto.Signer;
+import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -34,17 +35,25 @@ public final class RestoredGroup {
     private final FrozenGroup base;
     private final EpochHistory history;
 
-    /**
-     * @param origin the group in epoch 0 of the new cluster
-     * @param next the configuration of epoch 1
-     * @param voters the signers of epoch 0, by node
-     */
+    /** The signers of epoch 0 by node, and what verifies their signatures. */
+    public record Voters(SortedMap<Integer, Signer> signers, Verifier verifier) {}
+
+    /** With the Ed25519 keys of production. */
     public RestoredGroup(
             EpochHistory origin,
             Configuration next,
             SortedMap<Integer, Signer> voters,
             FrozenGroup saved,
             Restoration restoration) {
+        this(origin, next, new Voters(voters, new Ed25519Verifier()), saved, restoration);
+    }
+
+    /**
+     * @param origin the group in epoch 0 of the new cluster
+     * @param next the configuration of epoch 1
+     */
+    public RestoredGroup(
+            EpochHistory origin, Configuration next, Voters voters, FrozenGroup saved, Restoration restoration) {
         this.base = restoration.base(saved, origin.roster().membership(0), next);
         Hash last =
                 Hash.of(DOMAIN, origin.context(0).prefix(), base.view().root().bytes());
@@ -57,11 +66,10 @@ public final class RestoredGroup {
                 next.digest(),
                 new TreeMap<>());
         SortedMap<Integer, Bytes> signatures = new TreeMap<>();
-        voters.forEach((node, signer) -> signatures.put(node, signer.sign(handover.signedBytes())));
+        voters.signers().forEach((node, signer) -> signatures.put(node, signer.sign(handover.signedBytes())));
         try {
             this.history = origin.extend(
-                    new EpochUpdate(List.of(new HandoverCertificate(handover, signatures)), next),
-                    new Ed25519Verifier());
+                    new EpochUpdate(List.of(new HandoverCertificate(handover, signatures)), next), voters.verifier());
         } catch (MalformedException e) {
             throw new IllegalArgumentException("these are not the keys of the voters", e);
         }
