@@ -159,14 +159,14 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Asks the members for later epochs, before a limit refuses or shortens something: the files of a client may be old,
+     * Asks the members for later epochs, before a limit refuses or shortens something: a client may have old files,
      * and an idle client hears of no change. Completes normally within one attempt. Runs and completes on the loop.
      */
     CompletableFuture<Void> refreshLimits() {
         if (known != null && !closed && refreshing.isDone()) {
             refreshing = ClusterChanges.through(this)
                     .refresh(Duration.ofNanos(setup.timeouts().attempt()))
-                    .handleAsync((newest, failure) -> null, loop::execute);
+                    .handleAsync((newest, failure) -> null, loop);
         }
         return refreshing;
     }

@@ -78,7 +78,7 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
         if (ttl.compareTo(holder.timeToLive()) > 0) {
             throw CommandFailed.usage(
                     "the session expires after " + holder.timeToLive().toSeconds()
-                            + " s without a command, and its locks with it; limits.session-life-seconds bounds that time",
+                            + " s without a command, and its locks with it (see limits.session-life-seconds)",
                     "a shorter --ttl, and renew more often");
         }
     }

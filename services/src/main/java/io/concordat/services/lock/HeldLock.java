@@ -43,8 +43,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * The lease that each renewal gives: {@link LockOptions#ttl}, or half of {@code limits.session-life-seconds} if that
-     * was less when the session was opened.
+     * The lease that each renewal gives: {@link LockOptions#ttl}, or half of {@code limits.session-life-seconds} if
+     * that was less when the session was opened.
      */
     public Duration ttl() {
         return lease.ttl();
