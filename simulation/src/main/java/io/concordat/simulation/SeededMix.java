@@ -6,6 +6,7 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.machines.Table;
 import io.concordat.simulation.internal.machines.Table.Home;
+import io.concordat.simulation.internal.machines.TableWorkload;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -40,11 +41,13 @@ final class SeededMix {
     private void draw() {
         plan.limiter = random.chance(0.5);
         plan.invalidChanges = random.chance(0.4);
-        plan.oneElectionTurn = random.chance(0.12);
+        plan.oneElectionTurn = random.chance(0.08);
         plan.lateRollbacks = random.chance(0.5);
         if (plan.workload.equals(SimulationPlan.REGISTERS) && plan.perMember == null) {
             drawMachine();
         }
+        plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
+                + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " " + settings;
         settings.putAll(plan.settings.values());
         plan.settings = Settings.of(settings);
     }
@@ -68,9 +71,10 @@ final class SeededMix {
     }
 
     private void add(Table table) {
-        Workload registers = plan.workload;
-        plan.workload = table.beside(registers);
-        plan.perMember = () -> table.machinesOfOneMember(registers);
+        TableWorkload both = new TableWorkload(table, plan.workload);
+        plan.workload = both.workload();
+        plan.perMember = both::machinesOfOneMember;
+        plan.mix = table + " ";
     }
 
     /** Its transfers must end within the time that healing has. */
@@ -88,6 +92,8 @@ final class SeededMix {
         add(new Table(Home.KEYED_STATE, 400, 1_280, true, 0.05, UNBOUNDED));
         settings.put(EVERY_COMMANDS, "60");
         settings.put(TRANSFER_RATE, "64MiB");
+        // Crashes then meet snapshots between their sections, and no later setting can make the seed expensive.
+        settings.put(WRITE_RATE, "8MiB");
     }
 
     /** Far below the least bound of a real cluster, which a seed would not reach. */

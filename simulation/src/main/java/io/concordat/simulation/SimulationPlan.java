@@ -48,6 +48,9 @@ final class SimulationPlan implements Cloneable {
     /** Whether {@link SeededMix} chooses the following for each seed. */
     boolean varied;
 
+    /** What was chosen, for the trace. */
+    String mix = "";
+
     /** Beside the locks, in seeds with services. */
     boolean limiter;
 

@@ -54,6 +54,9 @@ final class SimulationRun {
     }
 
     void start() {
+        if (cluster.plan.varied) {
+            cluster.tracer.line(0, "mix", cluster.plan.mix);
+        }
         for (SimulatedNode node : cluster.nodes) {
             node.format();
             node.start();

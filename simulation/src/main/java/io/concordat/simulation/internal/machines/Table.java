@@ -1,12 +1,9 @@
 package io.concordat.simulation.internal.machines;
 
-import io.concordat.api.StateMachine;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
-import io.concordat.simulation.Workload;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param stateBytes the bound of the group's state
  */
 public record Table(Home home, int rows, int meanBytes, boolean filled, double failing, long stateBytes) {
-    /** The share of the clients' requests that go to the table. */
-    private static final double SHARE = 0.5;
-
     /** Where a machine keeps the table. */
     public enum Home {
         KEYED_STATE,
@@ -44,24 +38,5 @@ public record Table(Home home, int rows, int meanBytes, boolean filled, double f
     @Nullable
     Bytes first(int row) {
         return filled && row < rows ? value(row) : null;
-    }
-
-    /** {@code other} with this table beside it. */
-    public Workload beside(Workload other) {
-        return new Workload(
-                machinesOfOneMember(other),
-                random -> random.chance(SHARE)
-                        ? TableCommand.draw(this, random).encode()
-                        : other.command().next(random),
-                random -> random.chance(SHARE)
-                        ? TableQuery.draw(this, random).encode()
-                        : other.query().next(random),
-                () -> new TableModel(this, other.model().get()));
-    }
-
-    /** These machines share a durable store, if the table is in one. */
-    public Supplier<StateMachine> machinesOfOneMember(Workload other) {
-        RowStore store = home == Home.DURABLE_STORE ? new RowStore() : null;
-        return () -> new TableMachine(this, other.machine().get(), store);
     }
 }
