@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -172,17 +171,12 @@ public final class ClusterChanges {
     private CompletableFuture<Configuration> change(
             BiFunction<Configuration, Survey, Configuration> edit, Duration timeout) {
         long deadline = client.deadline(timeout);
-        AtomicBoolean deferred = new AtomicBoolean();
-        CompletableFuture<Configuration> first = run(timeout, (next, survey) -> {
-            Configuration edited = completed(next, edit.apply(next, survey), survey.history());
-            // A node takes an address of its file that no epoch has certified for a local one, and keeps it.
-            deferred.set(next.epoch() == 1 && movesAMember(next, edited));
-            return deferred.get() ? next : edited.equals(next) ? null : edited;
-        });
+        FirstMove steps = new FirstMove((next, survey) -> completed(next, edit.apply(next, survey), survey.history()));
+        CompletableFuture<Configuration> first = run(timeout, steps);
         CompletableFuture<Configuration> result = new CompletableFuture<>();
         Futures.whenDone(result, () -> first.cancel(false));
         Futures.whenDone(first, () -> {
-            CompletableFuture<Configuration> last = deferred.get() && !first.isCompletedExceptionally()
+            CompletableFuture<Configuration> last = steps.isDeferred() && !first.isCompletedExceptionally()
                     ? change(edit, Duration.ofNanos(Math.max(1, deadline - client.now())))
                     : first;
             Futures.whenDone(result, () -> last.cancel(false));
@@ -196,20 +190,6 @@ public final class ClusterChanges {
         Configuration ended = Succession.ended(before.roster(), edited, history);
         return Invitation.tidied(
                 MemberKeys.withoutThoseOfRemoved(before, MemberKeys.attributed(before, ended, clientKeys)));
-    }
-
-    private static boolean movesAMember(Configuration from, Configuration to) {
-        return from.roster().members().stream().anyMatch(member -> moves(from, to, member.node()));
-    }
-
-    static boolean moves(Configuration from, Configuration to, int node) {
-        return from.roster()
-                .member(node)
-                .flatMap(member -> to.roster()
-                        .member(node)
-                        .filter(later ->
-                                !later.equals(later.at(member.host(), member.peerPort(), member.clientPort()))))
-                .isPresent();
     }
 
     /** Begins a new epoch with the same configuration. A member that has lost its disk may vote again in it. */
@@ -254,7 +234,7 @@ public final class ClusterChanges {
         return change(next -> without(next, node), timeout);
     }
 
-    /** Promotes the learner {@code with} and removes {@code node} in one step. A learner without a name gets its name. */
+    /** Promotes the learner {@code with} and removes {@code node} in one step. The name passes to the learner. */
     public CompletableFuture<Configuration> replace(int node, int with, Duration timeout) {
         UnaryOperator<Configuration> replace = next -> {
             if (node == with) {

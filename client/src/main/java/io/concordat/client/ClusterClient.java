@@ -113,7 +113,7 @@ public final class ClusterClient implements AutoCloseable {
         this.random = setup.runtime().random().split();
         this.finder = new LeaderFinder(setup.nodes(), setup.timeouts(), random.split());
         this.flow = new FlowControl(loop, setup.limits());
-        this.errors = new ConnectionErrors(setup, known != null);
+        this.errors = new ConnectionErrors(setup, known);
         this.wakeUp = new WakeUp(loop, clock, this::pump);
         this.calls = new IdempotentRequests(this, new Backoff(setup.timeouts().firstBackoff(), random));
         this.reads = new UnorderedReads(this, calls);

@@ -37,7 +37,7 @@ final class CommonVersions {
             boolean old = missing.values().stream().anyMatch(failure -> failure.code() == ErrorCode.WRONG_VERSION);
             throw new ClientException(
                     old ? ErrorCode.WRONG_VERSION : ErrorCode.NO_QUORUM,
-                    "an upgrade needs the reports of all voters" + Survey.listed(missing));
+                    "an upgrade needs the reports of all voters" + Survey.listed(missing, survey.history()));
         }
         Configuration present = survey.configuration();
         return new UpgradePlan(present, common.upgraded(present), common.heldBack(present));

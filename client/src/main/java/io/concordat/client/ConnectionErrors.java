@@ -1,5 +1,7 @@
 package io.concordat.client;
 
+import io.concordat.change.internal.MemberNames;
+import io.concordat.client.internal.KnownEpochs;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
 import java.util.List;
@@ -15,7 +17,7 @@ final class ConnectionErrors {
     private static final int LONGEST_MESSAGE = 300;
 
     private final Clock clock;
-    private final boolean followsEpochs;
+    private final @Nullable KnownEpochs known;
     private List<Integer> voters = List.of();
     private int witnesses;
     private @Nullable Long dialTimedOutAt;
@@ -25,9 +27,10 @@ final class ConnectionErrors {
 
     private record Failure(ErrorCode code, String message, long at) {}
 
-    ConnectionErrors(ClientSetup setup, boolean followsEpochs) {
+    /** {@code known} is null for a client that stays in epoch 0. */
+    ConnectionErrors(ClientSetup setup, @Nullable KnownEpochs known) {
         this.clock = setup.runtime().clock();
-        this.followsEpochs = followsEpochs;
+        this.known = known;
         use(setup);
     }
 
@@ -94,15 +97,18 @@ final class ConnectionErrors {
     /** {@code message}, followed by the last error of each node. */
     String explain(String message) {
         StringBuilder text = new StringBuilder(message);
-        recent().forEach((node, failure) ->
-                text.append("; node ").append(node).append(": ").append(failure.message));
+        recent().forEach((node, failure) -> text.append("; node ")
+                .append(MemberNames.shown(known == null ? null : known.history(), node))
+                .append(": ")
+                .append(failure.message));
         return withAdvice(text.toString());
     }
 
     String withAdvice(String message) {
-        return followsEpochs && allFailed() && !busy()
+        return known != null && allFailed() && !busy()
                 ? message + "; if all these members have been replaced, copy the file epochs of a present one to the"
-                        + " directory of cluster.toml; if they run at other addresses, list those in addresses.toml there"
+                        + " directory of cluster.toml; if they run at other addresses, list those in"
+                        + " addresses.toml there"
                 : message;
     }
 

@@ -48,6 +48,11 @@ final class RunningChange {
         /** Null if nothing is to be changed. {@code next} is the present configuration with the next epoch. */
         @Nullable
         Configuration apply(Configuration next, Survey survey);
+
+        /** Called when enough members are ready. If it returns false, another round begins and nothing is submitted. */
+        default boolean confirm() {
+            return true;
+        }
     }
 
     private final ClusterClient client;
@@ -151,7 +156,8 @@ final class RunningChange {
             unreachable(
                     new ClientException(
                             Survey.agreedRefusal(survey.failures(), survey.roster(), ErrorCode.NO_QUORUM),
-                            "the present voters have no quorum for the change" + Survey.listed(survey.failures())),
+                            "the present voters have no quorum for the change"
+                                    + Survey.listed(survey.failures(), client.history())),
                     survey.failures());
             return;
         }
@@ -286,14 +292,20 @@ final class RunningChange {
                             || proposal.next().roster().member(each.getKey()).isEmpty());
             // Only a member itself can try its new address.
             boolean ofMoved = refusals.keySet().stream()
-                    .anyMatch(node -> ClusterChanges.moves(survey.configuration(), proposal.next(), node));
+                    .anyMatch(node -> FirstMove.moves(survey.configuration(), proposal.next(), node));
             if (ofMoved || refusals.size() >= survey.roster().oneCorrect()) {
                 throw new ClientException(
-                        refusals.values().iterator().next().code(), "the change is refused" + Survey.listed(refusals));
+                        refusals.values().iterator().next().code(),
+                        "the change is refused" + Survey.listed(refusals, client.history()));
             }
             failures.putAll(survey.failures());
-            if (!lacks(survey, proposal, poll.answers.keySet(), failures)) {
+            if (lacks(survey, proposal, poll.answers.keySet(), failures)) {
+                return;
+            }
+            if (edit.confirm()) {
                 submit(new Change.Decision(proposal, List.copyOf(poll.answers.values())));
+            } else {
+                round();
             }
         });
     }
@@ -342,7 +354,7 @@ final class RunningChange {
                 grace = Math.min(2 * grace, client.setup.timeouts().attempt());
             }
         });
-        String message = lacking + Survey.listed(failures);
+        String message = lacking + Survey.listed(failures, client.history());
         if (ChangeRules.lacking(present, proposal, expected) == null) {
             unreachableSince = Long.MAX_VALUE;
             again(new ClientException(ErrorCode.NOT_READY, message));
@@ -440,7 +452,7 @@ final class RunningChange {
             lastObstacle = new ClientException(
                     ErrorCode.NOT_READY,
                     (settled.isEmpty() ? "no node runs" : "only the nodes " + settled + " run") + " in epoch "
-                            + configuration.epoch() + Survey.listed(poll.failures));
+                            + configuration.epoch() + Survey.listed(poll.failures, client.history()));
             client.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));
         });
     }

@@ -62,7 +62,7 @@ final class StateComparison {
     private void compare(Poll<StatusReply> poll) {
         Collection<StatusReply> all = poll.answers.values();
         if (!poll.failures.isEmpty()) {
-            fail(ErrorCode.NOT_READY, "cannot be compared" + Survey.listed(poll.failures));
+            fail(ErrorCode.NOT_READY, "cannot be compared" + Survey.listed(poll.failures, client.history()));
         } else if (all.stream().noneMatch(status -> status.getStateHash().isEmpty())
                 && all.stream().map(StatusReply::getStateIndex).distinct().count() == 1) {
             decide(poll.answers, all.iterator().next().getStateIndex());

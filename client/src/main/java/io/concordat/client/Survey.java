@@ -7,6 +7,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.error.ErrorCode;
@@ -163,7 +164,8 @@ record Survey(
     /** With the code of a refusal that a correct member has given, else NO_QUORUM. */
     ClientException tooFewReports() {
         return new ClientException(
-                agreedRefusal(failures, roster(), ErrorCode.NO_QUORUM), "too few members report" + listed(failures));
+                agreedRefusal(failures, roster(), ErrorCode.NO_QUORUM),
+                "too few members report" + listed(failures, history));
     }
 
     static ErrorCode agreedRefusal(Map<Integer, ClientException> failures, Roster roster, ErrorCode otherwise) {
@@ -175,10 +177,10 @@ record Survey(
     }
 
     /** Each reason once, with its nodes. */
-    static String listed(Map<Integer, ClientException> failures) {
-        Map<String, List<Integer>> byReason = new LinkedHashMap<>();
+    static String listed(Map<Integer, ClientException> failures, EpochHistory history) {
+        Map<String, List<String>> byReason = new LinkedHashMap<>();
         failures.forEach((node, failure) -> byReason.computeIfAbsent(failure.reason(), reason -> new ArrayList<>())
-                .add(node));
+                .add(MemberNames.shown(history, node)));
         StringBuilder text = new StringBuilder();
         byReason.forEach(
                 (reason, nodes) -> text.append(nodes.size() == 1 ? "; node " + nodes.get(0) : "; nodes " + nodes)

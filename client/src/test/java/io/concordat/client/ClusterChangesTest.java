@@ -167,12 +167,15 @@ class ClusterChangesTest {
     }
 
     @Test
-    void underPbftAMovedMemberAloneCanRefuseItsAddress() {
+    void underPbftAMovedMemberAloneCanRefuseItsAddressAndTheFirstEpochStays() {
         start("pbft");
-        nodes.handOver(next -> next);
         nodes.node(2).refusal = "USAGE";
         assertFails(changes.move(2, FIFTH, TIMEOUT), SOON, ErrorCode.USAGE, "node 2");
-        assertThat(nodes.present.epoch()).isEqualTo(1);
+        assertThat(nodes.present.epoch()).isZero();
+
+        nodes.node(2).refusal = "";
+        assertThat(done(changes.move(2, FIFTH, TIMEOUT), Duration.ofSeconds(1)).epoch())
+                .isEqualTo(2);
     }
 
     @Test

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /** Chooses the address on which a port is opened, and explains why it cannot be opened. */
 final class ListenAddress {
     private static final String OTHER_ADDRESS =
-            ". Correct the host with `concordat member move`, or without a quorum in addresses.toml beside cluster.toml."
-                    + " If the others do reach this node there, set listen = \"0.0.0.0\" in node.toml";
+            ". Correct the host with `concordat member move`, or without a quorum in addresses.toml beside"
+                    + " cluster.toml. If the others do reach this node there, set listen = \"0.0.0.0\" in node.toml";
 
     private ListenAddress() {}
 

@@ -21,10 +21,13 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -313,6 +316,30 @@ public final class NettyTransport implements Transport {
     /** The address bound for clients; valid after {@link #bind}. */
     public InetSocketAddress clientAddress() {
         return bound(clientPort);
+    }
+
+    /**
+     * Asks all peers for later epochs, which go to the listener of {@link #onEpochs}. Completes with the epoch of the
+     * first one that answers; with 0 if none does, or if one is connected and so tells its epoch anyway. Call it
+     * after {@link #start}.
+     */
+    public CompletableFuture<Long> askForEpochs() {
+        PeerPort peers = peerRole;
+        CompletableFuture<Long> first = new CompletableFuture<>();
+        Collection<PeerLink> links = peers == null ? List.of() : peers.links();
+        if (links.stream().anyMatch(PeerLink::isConnected)) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        CompletableFuture<?>[] visits = links.stream()
+                .map(link -> exchange.visit(connector, link.node()).thenAccept(outcome -> {
+                    if (outcome.refusal() == null) {
+                        first.complete(outcome.epoch());
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?> unused =
+                CompletableFuture.allOf(visits).whenComplete((all, failure) -> first.complete(0L));
+        return first;
     }
 
     /** Why the last attempt to connect with {@code node} was refused, by either side; empty while connected. */

@@ -2,6 +2,7 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.Hello.ConnectionRole;
 import io.concordat.net.Hello.RejectReason;
@@ -71,6 +72,10 @@ final class PeerLink {
 
     int node() {
         return node;
+    }
+
+    private String shown(int member) {
+        return MemberNames.shown(endpoint.enrolment().history(), member);
     }
 
     boolean dials() {
@@ -217,7 +222,7 @@ final class PeerLink {
                 }
                 all[i] = open;
             }
-            LOG.info("node {}: connected to node {}", endpoint.self(), node);
+            LOG.info("node {}: connected to node {}", shown(endpoint.self()), shown(node));
             refusal = null;
             logged.clear();
             comparedSettings = endpoint.comparesSettings(channel.hello);
@@ -254,7 +259,7 @@ final class PeerLink {
         refusal = why;
         boolean leaving = isLeaving();
         if (!leaving && !why.equals(before) && why.code() != ErrorCode.CONNECTION_LOST) {
-            LOG.warn("node {}: node {} cannot be reached: {}", endpoint.self(), node, why);
+            LOG.warn("node {}: node {} cannot be reached: {}", shown(endpoint.self()), shown(node), why);
         }
         if (dialler != null && why.code() != ErrorCode.CONNECTION_LOST) {
             dialler.slowDown(leaving && why.code() != ErrorCode.BUSY);
@@ -289,7 +294,7 @@ final class PeerLink {
             }
         }
         if (wasConnected) {
-            LOG.info("node {}: lost node {}: {}", endpoint.self(), node, reason);
+            LOG.info("node {}: lost node {}: {}", shown(endpoint.self()), shown(node), reason);
             receiver.disconnected(node, reset);
         }
     }
@@ -457,7 +462,11 @@ final class PeerLink {
         @Override
         public void refused(RejectReason refusal) {
             if (refusal.code() == ErrorCode.CONNECTION_LOST && link.isNews(refusal.message())) {
-                LOG.info("node {}: no connection to node {}: {}", link.endpoint.self(), link.node, refusal.message());
+                LOG.info(
+                        "node {}: no connection to node {}: {}",
+                        link.shown(link.endpoint.self()),
+                        link.shown(link.node),
+                        refusal.message());
             }
             link.refused(generation, refusal);
         }
@@ -469,8 +478,8 @@ final class PeerLink {
                         "node {}: node {} cannot be reached: {}. The lookup is repeated every second."
                                 + " Check the name service. Correct a wrong host with `concordat member move`, or"
                                 + " without a quorum in addresses.toml beside cluster.toml.",
-                        link.endpoint.self(),
-                        link.node,
+                        link.shown(link.endpoint.self()),
+                        link.shown(link.node),
                         refusal.message());
             }
             link.refused(generation, refusal);

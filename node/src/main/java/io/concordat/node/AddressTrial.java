@@ -56,6 +56,15 @@ record AddressTrial(ClusterMember now, Settings own) {
         }
     }
 
+    boolean passes(ClusterMember moved) {
+        try {
+            require(moved);
+            return true;
+        } catch (StartRefused e) {
+            return false;
+        }
+    }
+
     /** The address of this machine at which the others will find the node. */
     private InetAddress reachable(ClusterMember moved) throws StartRefused {
         List<InetAddress> all = addresses(moved.host());
@@ -66,7 +75,8 @@ record AddressTrial(ClusterMember now, Settings own) {
                 .filter(AddressTrial::isLocal)
                 .findFirst()
                 .orElseThrow(() -> absent(moved, all.isEmpty() ? "does not resolve" : "is another machine"));
-        if (isInward(local) && addresses(now.host()).stream().noneMatch(AddressTrial::isInward)) {
+        List<InetAddress> before = addresses(now.host());
+        if (isInward(local) && !before.isEmpty() && before.stream().noneMatch(AddressTrial::isInward)) {
             throw absent(moved, "means this machine only to itself");
         }
         return local;
@@ -77,8 +87,8 @@ record AddressTrial(ClusterMember now, Settings own) {
                 ErrorCode.NO_QUORUM,
                 Advice.with(
                         "it would be unreachable: " + moved.host() + " " + why,
-                        "Start the other voters. Or, if the address is right, first start the node there, with that address in "
-                                + AddressOverrides.NAME + " of all nodes and of this client."));
+                        "Start the other voters. Or, if the address is right, first start the node there, with"
+                                + " that address in " + AddressOverrides.NAME + " of all nodes and of this client."));
     }
 
     private static List<InetAddress> addresses(String host) {

@@ -6,7 +6,9 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MachineVersions;
+import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -126,16 +128,20 @@ public final class ClusterRecovery {
         }
         ClusterMember self = directory.self(directory.epochs().known()).asVoter(true);
         Configuration newest = survivor.configuration();
-        List<EnrolledClient> clients = new ArrayList<>(newest.clients());
+        // PBFT needs four members, and only a running cluster can add them.
+        Configuration alone = Invitation.tidied(
+                MemberKeys.withoutThoseOfRemoved(newest, newest.withRoster(new Roster("raft", List.of(self)))));
+        List<EnrolledClient> clients = new ArrayList<>(alone.clients());
         ClientFile admin =
                 hasAdministrator(first, newest) ? null : new ClientFile(Ed25519Key.generate(new SecureRandom()), true);
         if (admin != null) {
             clients.add(new EnrolledClient("", admin.key().publicKey(), true));
         }
         long floor = new FloorChoice(Instant.now(), leastFloor).after(RestoreFloor.of(newest.settings()));
-        // PBFT needs four members, and only a running cluster can add them.
         SuccessorCluster cluster = new SuccessorCluster(
-                newest.withRoster(new Roster("raft", List.of(self))).withClients(clients), floor, secret);
+                alone.withClients(clients),
+                floor,
+                SuccessorCluster.rightful(secret, newest, directory.epochs().known()));
         Path fresh = swap.begin();
         cluster.write(node -> fresh, survivor);
         if (admin != null) {

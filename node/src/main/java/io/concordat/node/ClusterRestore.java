@@ -6,7 +6,9 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
+import io.concordat.change.internal.Succession;
 import io.concordat.config.Settings;
 import io.concordat.files.BackupFile;
 import io.concordat.files.BackupHead;
@@ -32,6 +34,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +137,8 @@ public final class ClusterRestore {
         try (BackupFile backup = BackupFile.open(file)) {
             BackupSnapshots snapshots = new BackupSnapshots(backup);
             SortedMap<String, Long> indexes = snapshots.verify().indexes();
-            Configuration saved = backup.head().configuration();
+            EpochHistory past = backup.head().history();
+            Configuration saved = Succession.atHome(backup.head().configuration(), past);
             ClusterInit layout = layout(directory, saved);
             Settings own = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
             Configuration wanted = wanted(saved, layout);
@@ -145,7 +149,14 @@ public final class ClusterRestore {
             clients.values()
                     .forEach(each ->
                             enrolled.add(new EnrolledClient("", each.key().publicKey(), each.admin())));
-            SuccessorCluster cluster = new SuccessorCluster(wanted.withClients(enrolled), floor(backup.head()), secret);
+            Configuration keyed = wanted.withClients(enrolled);
+            for (ClusterMember member : wanted.roster().members()) {
+                ClientFile program = Objects.requireNonNull(
+                        clients.get(home(directory, member.node()).resolve(ClientFile.NAME)));
+                keyed = MemberKeys.assigned(keyed, member, program.key().publicKey());
+            }
+            SuccessorCluster cluster =
+                    new SuccessorCluster(keyed, floor(backup.head()), SuccessorCluster.rightful(secret, saved, past));
 
             return OutputDirectory.fill(directory, () -> {
                 ClusterInit.requireNew(directory);
@@ -165,9 +176,11 @@ public final class ClusterRestore {
     /** No node starts without {@code node.toml}, and no command without {@code cluster.toml}. So they come last. */
     private static void publish(Path directory, ClusterFile cluster, Settings own) throws IOException {
         ClusterInit.sync(directory);
-        for (ClusterFile.NodeEntry entry : cluster.nodes()) {
+        for (ClusterMember member : cluster.roster().members()) {
+            String title = member.name().isEmpty() ? "" : "# The member " + member.name() + ".\n";
             DurableFiles.replace(
-                    home(directory, entry.node()).resolve(NodeFile.NAME), new NodeFile(entry.node(), own).write());
+                    home(directory, member.node()).resolve(NodeFile.NAME),
+                    title + new NodeFile(member.node(), own).write());
         }
         DurableFiles.replace(directory.resolve(ClusterFile.NAME), cluster.write());
     }

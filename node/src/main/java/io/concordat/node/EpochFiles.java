@@ -128,9 +128,9 @@ final class EpochFiles {
     }
 
     /**
-     * The way of earlier releases, which covers only the first members. An address in {@code cluster.toml} that the cluster has
-     * never agreed on is a local one, such as that of a tunnel or of a cluster that has moved as a whole. It overrides
-     * the agreed one, unless the member was moved and the file was not edited since.
+     * The way of earlier releases, which covers only the first members. An address in {@code cluster.toml} that the
+     * cluster has never agreed on is a local one, such as that of a tunnel or of a cluster that has moved as a whole.
+     * It overrides the agreed one, unless the member was moved and the file was not edited since.
      */
     private ClusterMember inClusterFile(ClusterMember member, EpochHistory history) {
         NodeEntry local = entry(file, member.node()).orElse(null);

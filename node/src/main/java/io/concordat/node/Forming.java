@@ -107,7 +107,7 @@ final class Forming implements AutoCloseable {
                 progress.reaches(plan.self().name() + " has joined with a token", "it starts");
                 return true;
             } else if (joins) {
-                progress.waitsFor("`concordat join` has begun in its directory. Repeat it if it was interrupted");
+                progress.waitsFor("`concordat join` has begun in its directory. If it was interrupted, repeat it");
                 progress.pause(LONGEST_PAUSE);
             } else if (decision instanceof FormingRules.Form form) {
                 form(form.founders());

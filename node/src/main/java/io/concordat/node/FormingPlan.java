@@ -123,7 +123,8 @@ record FormingPlan(
                             + " administrator, and add members until it outvotes the others",
                     "`concordat init --protocol " + protocol
                             + "`; or form it with raft, add an administrator (`concordat"
-                            + " client add --role admin --out DIR`) and with that key `concordat config set protocol pbft`");
+                            + " client add --role admin --out DIR`) and with that key"
+                            + " `concordat config set protocol pbft`");
         }
         if (!Settings.of(agreed).flag("tls", true)) {
             throw ConfigRefused.usage(

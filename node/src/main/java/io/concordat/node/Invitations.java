@@ -49,7 +49,7 @@ public final class Invitations {
     }
 
     /**
-     * As above, for a member with a name. The name of a voter that does not answer also makes the learner its successor.
+     * As above, for a member with a name. The name of a voter that does not answer also makes it a successor.
      *
      * @param name up to 64 letters, digits, . _ -, and no number; or empty
      */

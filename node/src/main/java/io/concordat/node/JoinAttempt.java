@@ -111,8 +111,8 @@ final class JoinAttempt {
         }
         if (hasBegunIn(directory)) {
             throw ConfigRefused.usage(
-                    directory
-                            + " is not empty: a join with the token of another node has begun there; nothing was touched",
+                    directory + " is not empty: a join with the token of another node has begun there;"
+                            + " nothing was touched",
                     "that token again, or an emptied directory if that node was removed");
         }
         if (Files.exists(directory)

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.Timer;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /** One node in the foreground of its own process. */
 public final class NodeMain {
     private static final int FAILED = 1;
+    private static final Duration ASKING = Duration.ofSeconds(2);
 
     private NodeMain() {}
 
@@ -63,8 +65,8 @@ public final class NodeMain {
     }
 
     /**
-     * Runs until SIGTERM; one line {@code ready node=I …} on stdout once it serves. Ends the process when storage
-     * fails.
+     * Runs until SIGTERM; one line {@code ready node=I …} on stdout once it serves, or {@code removed node=I …}.
+     * Ends the process when storage fails.
      *
      * @param customizer may replace parts of the node, for tests with a Byzantine member
      * @throws ConfigRefused for invalid configuration files
@@ -114,10 +116,12 @@ public final class NodeMain {
                     .info("no pid file ({}); data/LOCK holds the pid", FileErrors.describe(e));
         }
         LogRotation.start();
+        String state = node.wasRemoved(ASKING) ? "removed" : "ready";
+        String name = node.member().name();
         NodeEntry entry = node.entry();
-        System.out.println("ready node=" + entry.node() + " protocol="
+        System.out.println(state + " node=" + entry.node() + " protocol="
                 + node.cluster().protocol() + " peers=" + new HostAddress(entry.host(), entry.peerPort()) + " clients="
-                + new HostAddress(entry.host(), entry.clientPort()));
+                + new HostAddress(entry.host(), entry.clientPort()) + (name.isEmpty() ? "" : " name=" + name));
         System.out.flush();
         try {
             stopped.await();

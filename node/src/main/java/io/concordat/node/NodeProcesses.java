@@ -203,7 +203,7 @@ public final class NodeProcesses {
     private void awaitReady(Starting starting, long deadline) throws IOException, TimeoutException {
         while (true) {
             String said = since(starting);
-            if (said.contains("ready node=" + starting.node)) {
+            if (said.contains("ready node=" + starting.node) || said.contains("removed node=" + starting.node)) {
                 return;
             }
             boolean dead = !starting.process.isAlive();

@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
@@ -111,20 +112,24 @@ record Overview(
             }
         }
         if (disk.low()) {
-            warnings.add("Node " + self + " has less than twice disk.reserve free. Free space on its disk.");
+            warnings.add("Node " + shown(self) + " has less than twice disk.reserve free. Free space on its disk.");
         }
         if (!configuration.settings().flag("tls", true)) {
             warnings.add(
                     "The cluster is insecure: every process that reaches its ports can act as any node or client.");
         }
         List<String> all = new ArrayList<>();
-        unreachable.forEach((node, why) -> all.add("Node " + node + " does not answer: " + why));
+        unreachable.forEach((node, why) -> all.add("Node " + shown(node) + " does not answer: " + why));
         all.addAll(warnings);
         return all;
     }
 
-    private static void addWarnings(MemberReport report, StatusReply status, Set<String> warnings) {
-        String where = "Node " + report.node() + ", group " + report.group() + ": ";
+    private String shown(int node) {
+        return configuration.roster().member(node).map(MemberNames::shown).orElse(Integer.toString(node));
+    }
+
+    private void addWarnings(MemberReport report, StatusReply status, Set<String> warnings) {
+        String where = "Node " + shown(report.node()) + ", group " + report.group() + ": ";
         new TreeMap<>(status.getConditionsMap())
                 .entrySet().stream()
                         .limit(MOST_CONDITIONS)
@@ -134,7 +139,7 @@ record Overview(
             warnings.add(where + "it has seen contradicting messages of a member. Run concordat evidence.");
         }
         if (!status.getSync()) {
-            warnings.add("Node " + report.node() + " runs with log.sync=false: a power cut may lose commands.");
+            warnings.add("Node " + shown(report.node()) + " runs with log.sync=false: a power cut may lose commands.");
         }
     }
 

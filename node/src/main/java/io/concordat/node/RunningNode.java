@@ -7,6 +7,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.client.internal.Futures;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
@@ -31,13 +32,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +50,8 @@ import org.slf4j.LoggerFactory;
 /** A node assembled from its directory: RocksDB, Netty, protocol, services. Several may run in one process. */
 public final class RunningNode extends HostedNode {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
+
+    private static final long LEARNING_NANOS = 10_000_000;
 
     private final NetworkEpochs epochs;
     private final NodeDirectory directory;
@@ -55,8 +62,10 @@ public final class RunningNode extends HostedNode {
 
     private @Nullable HttpPort http;
     private @Nullable SelfPromotion promotion;
+    private @Nullable Resignation resignation;
     private ClusterConnection.@Nullable Groups clients;
     private long clientsEpoch;
+    private String loggedNames = "";
     private volatile boolean closed;
 
     private RunningNode(NetworkEpochs epochs, @Nullable SecretHolder secret) throws StartRefused {
@@ -169,6 +178,7 @@ public final class RunningNode extends HostedNode {
     private void openFronts() throws StartRefused {
         epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
+            logNames();
             http = HttpPort.open(this, directory.own().settings());
             followFronts();
             promotion = SelfPromotion.start(
@@ -186,6 +196,7 @@ public final class RunningNode extends HostedNode {
             if (closed) {
                 return;
             }
+            logNames();
             try {
                 followAddress();
                 followFronts();
@@ -210,17 +221,32 @@ public final class RunningNode extends HostedNode {
         }
     }
 
+    /** Many lines of the log have only the number of a member. */
+    private void logNames() {
+        List<ClusterMember> members = epochs.known().roster().members();
+        String shown = members.stream().map(MemberNames::shown).collect(Collectors.joining(", "));
+        if (!shown.equals(loggedNames)
+                && members.stream().anyMatch(member -> !member.name().isEmpty())) {
+            LOG.info("This is node {}; the members are {}.", MemberNames.shown(member()), shown);
+        }
+        loggedNames = shown;
+    }
+
     private void followAddress() throws StartRefused {
         ClusterMember now = epochs.self();
         if (epochs.listening.at(now.host(), now.peerPort(), now.clientPort()).equals(epochs.listening)) {
             return;
         }
+        // With the setting listen, the ports open even if the new host is another machine.
+        NodeShutdown.closeEach(resignation);
+        boolean follows = new AddressTrial(epochs.listening, directory.own().settings()).passes(now);
+        resignation = follows ? null : new Resignation(this, epochs.newest());
         try {
             epochs.transport.listen(directory.listenOn(now, now.peerPort()), directory.listenOn(now, now.clientPort()));
         } catch (UncheckedIOException e) {
             LOG.warn(
-                    "Node {} was moved to {}, and cannot listen there. Stop it, and start it on that host. If the move was"
-                            + " a mistake: {}",
+                    "Node {} was moved to {}, and cannot listen there. Stop it, and start it on that host."
+                            + " If the move was a mistake: {}",
                     MemberNames.shown(now),
                     now.host(),
                     FileErrors.describe(e));
@@ -308,6 +334,22 @@ public final class RunningNode extends HostedNode {
         return ClusterFile.entry(epochs.listening.withKey(epochs.self().key()));
     }
 
+    /** Its number, and its name if it has one. */
+    ClusterMember member() {
+        return epochs.self();
+    }
+
+    /** A node that was down may not know it yet, so this asks the others for up to {@code patience}. */
+    boolean wasRemoved(Duration patience) {
+        long deadline = System.nanoTime() + patience.toNanos();
+        CompletableFuture<Long> asked = epochs.transport.askForEpochs();
+        Futures.await(asked, patience);
+        while (epochs.known().epoch() < asked.getNow(0L) && deadline - System.nanoTime() > 0) {
+            LockSupport.parkNanos(LEARNING_NANOS);
+        }
+        return epochs.known().roster().member(id()).isEmpty();
+    }
+
     Path data() {
         return directory.home().resolve(NodeFile.DATA);
     }
@@ -351,7 +393,7 @@ public final class RunningNode extends HostedNode {
 
     private void closeFronts() {
         synchronized (ports) {
-            NodeShutdown.closeEach(promotion, epochs.fronts, http);
+            NodeShutdown.closeEach(promotion, resignation, epochs.fronts, http);
         }
     }
 

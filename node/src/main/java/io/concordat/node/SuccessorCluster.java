@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,19 +86,42 @@ final class SuccessorCluster {
         ConfigurationChecks.ofStart(next);
         // The file has no floor, because clients of release 0.3 refuse a key that they do not know.
         this.first = new ClusterFile(Bytes.wrap(id), "", List.of(), List.of(), List.of(), List.of(), Settings.NONE)
-                .at(origin);
+                .at(origin)
+                .withNames(names(members));
         this.floor = floor;
+    }
+
+    /**
+     * {@code secret} if it may have power again, else null. A switch to PBFT has revoked it only because that protocol
+     * cannot have one. An operator who has revoked it under Raft had another reason.
+     */
+    static @Nullable Path rightful(@Nullable Path secret, Configuration old, EpochHistory history) {
+        // The founders of init have no names. A cluster that 0.3 has restored has them from epoch 1 on.
+        boolean formed = history.roster(Math.min(1, history.epoch())).voters().stream()
+                .anyMatch(voter -> !voter.name().isEmpty());
+        boolean switched = LongStream.rangeClosed(0, history.epoch())
+                .anyMatch(epoch -> history.roster(epoch).byzantine());
+        return old.clients().stream().anyMatch(EnrolledClient::isOfSecret) || (formed && switched) ? secret : null;
     }
 
     /** The key of a secret follows from the cluster's id, so the old one is of no use. */
     private static List<EnrolledClient> clients(Configuration wanted, Bytes id, @Nullable Path secret) {
         List<EnrolledClient> clients = new ArrayList<>(wanted.clients());
-        boolean hadSecret = clients.removeIf(EnrolledClient::isOfSecret);
-        if (secret != null && hadSecret && !wanted.roster().byzantine()) {
+        clients.removeIf(EnrolledClient::isOfSecret);
+        if (secret != null && !wanted.roster().byzantine()) {
             Ed25519Key key = FormingPlan.secret(secret.toString()).administrator(id);
             clients.add(new EnrolledClient(EnrolledClient.SECRET, key.publicKey(), true));
         }
         return clients;
+    }
+
+    private static SortedMap<Bytes, String> names(List<ClusterMember> members) {
+        SortedMap<Bytes, String> names = new TreeMap<>();
+        // Through the Java API a member can have a name that cluster.toml cannot hold.
+        members.stream()
+                .filter(member -> member.name().matches("[\\w.-]{1,128}"))
+                .forEach(member -> names.put(member.key(), member.name()));
+        return names;
     }
 
     ClusterFile first() {

@@ -200,8 +200,16 @@ class ClusterRecoveryTest {
             b.group("tickets").submit(Bytes.EMPTY).join().orThrow();
         }
         DurableFiles.deleteTree(home.resolve("a"));
+        Path adminFile = home.resolve("b").resolve(ClientFile.ADMIN);
+        SecretFile.create(adminFile, new ClientFile(Ed25519Key.generate(new SecureRandom()), true).write());
 
         recovery(home.resolve("b")).secret(secret).run();
+        ClusterFile file = ClusterFile.read(home.resolve("b").resolve(ClusterFile.NAME));
+        assertThat(file.names().values()).containsExactly("b");
+        assertThat(file.admins())
+                .as("the file had a key that is not enrolled")
+                .contains(ClientFile.read(adminFile).key().publicKey());
+        assertThat(file.clients()).as("the key of a has ended with it").hasSize(1);
         try (Node b = member.apply("b").start();
                 Node a = member.apply("a").start()) {
             assertThat(a.group("tickets").query(Bytes.EMPTY).join().orThrow()).isEqualTo(Bytes.utf8("2"));

@@ -149,6 +149,13 @@ class FormingTest {
 
         try (ConcordatAdmin admin = ConcordatAdmin.connect(operator, home.resolve("b/cluster.toml"), TIMEOUT)) {
             replaceWithoutTheSecret(admin, "c");
+            assertThat(SuccessorCluster.rightful(secret, admin.configuration(), admin.history()))
+                    .as("under raft, after a recovery, the secret has its power again")
+                    .isEqualTo(secret);
+            assertThat(SuccessorCluster.rightful(
+                            secret, admin.configuration(), admin.history().upTo(1)))
+                    .as("but not one that was revoked without a switch")
+                    .isNull();
         }
     }
 
@@ -257,6 +264,18 @@ class FormingTest {
         assertThat(submit("a")).isEqualTo("1");
         assertThat(home.resolve("a/node.key")).hasContent(key);
         assertThat(home.resolve("a/forming.key")).doesNotExist();
+    }
+
+    @Test
+    void aWaitingNodeKeepsTheKeysOfAnInterruptedJoin() throws Exception {
+        start("a", member("a"));
+        close();
+        Files.writeString(home.resolve("a/joining"), "00 4\n");
+        Files.writeString(home.resolve("a/node.key"), "enrolled already");
+
+        start("a", member("a").peers(peer("a")));
+        waitsFor("a", "`concordat join` has begun");
+        assertThat(home.resolve("a/node.key")).hasContent("enrolled already");
     }
 
     private String peer(String name) {

@@ -225,8 +225,8 @@ public final class ConcordatAdmin implements AutoCloseable {
     }
 
     /**
-     * By its name or its key in hex. A text that matches no client is refused, because it may be a typing error. The key
-     * of a member may have been revoked with that member; then nothing is changed.
+     * By its name or its key in hex. A text that matches no client is refused, because it may be a typing error. The
+     * key of a member may have been revoked with that member; then nothing is changed.
      */
     public Configuration revokeClient(String nameOrKey) {
         List<EnrolledClient> all = clients();

@@ -9,6 +9,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.PeerDirectory;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
 import io.concordat.files.NodeFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +50,8 @@ final class AdminKey {
     private CommandFailed atRisk(String why) {
         return CommandFailed.usage(
                         "the only administrator's key would be " + file + ". It " + why + "; nothing was changed", "")
-                .next(
-                        "Copy admin.toml, cluster.toml and epochs to a directory that is kept, and repeat the command with"
-                                + " --cluster and that directory.");
+                .next("Copy admin.toml, cluster.toml and epochs to a directory that is kept, and repeat the"
+                        + " command with --cluster and that directory.");
     }
 
     /** After any change. */
@@ -88,7 +88,7 @@ final class AdminKey {
     /** The node in whose directory the file lies, or -1. */
     private int enclosingNode() {
         for (Path at = file.getParent(); at != null; at = at.getParent()) {
-            if (Files.isReadable(at.resolve(NodeFile.NAME))) {
+            if (Files.isReadable(at.resolve(NodeFile.NAME)) && Files.exists(at.resolve(ClusterFile.NAME))) {
                 return NodeFile.read(at).node();
             }
         }

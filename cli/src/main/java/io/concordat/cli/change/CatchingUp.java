@@ -1,5 +1,6 @@
 package io.concordat.cli.change;
 
+import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.ClientException;
@@ -81,7 +82,7 @@ final class CatchingUp implements Consumer<MemberProgress>, AutoCloseable {
     }
 
     private static String text(MemberProgress member) {
-        return "node " + member.member().node()
+        return "node " + MemberNames.shown(member.member())
                 + (member.reachable() ? " is " + member.lag() + " batches behind: " : " does not answer: ")
                 + member.problem();
     }

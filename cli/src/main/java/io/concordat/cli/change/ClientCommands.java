@@ -7,20 +7,13 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.PeerDirectory;
-import io.concordat.client.ClientException;
 import io.concordat.client.ClusterChanges;
-import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
-import io.concordat.files.ClusterFile;
-import io.concordat.files.EpochsFile;
 import io.concordat.net.Ed25519Key;
-import io.concordat.net.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
-import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -70,9 +63,8 @@ public final class ClientCommands {
             @Option(
                             names = "--out",
                             paramLabel = "DIR",
-                            description =
-                                    "New or empty (default clients/NAME in the cluster's directory). An administrator that is"
-                                            + " added with a secret needs it.")
+                            description = "New or empty (default clients/NAME in the cluster's directory). An"
+                                    + " administrator that is added with a secret needs it.")
                     @Nullable
                     Path out,
             @Mixin ChangeOptions options)
@@ -91,50 +83,25 @@ public final class ClientCommands {
                             + ", among files that may be deleted at any time",
                     "--out DIR, with a directory that is kept");
         }
-        ClusterInit.requireNew(directory);
-        Path file = directory.resolve(identity.admin() ? ClientFile.ADMIN : ClientFile.NAME);
-        long epoch = options.apply(admin -> enrol(admin, name, identity, file));
-        Map<String, Object> result = Json.object("name", name, "role", role.name(), "key", key.toHex());
+        if (!ClientEnrolment.wasInterrupted(directory)) {
+            ClusterInit.requireNew(directory);
+        }
+        ClientEnrolment enrolment = new ClientEnrolment(name, identity, directory);
+        Path file = enrolment.file();
+        ClientEnrolment.Done done = options.apply(enrolment::run);
+        Map<String, Object> result =
+                Json.object("name", name, "role", role.name(), "key", done.key().toHex());
         result.put("file", file.toAbsolutePath().normalize().toString());
         result.put("directory", directory.toAbsolutePath().normalize().toString());
-        result.put("epoch", epoch);
+        result.put("epoch", done.epoch());
         options.output.result(result, "added the " + role + " " + name + ": " + file);
     }
 
     /** A revoked client of this name may have left its directory. */
     private static Path unused(Path clients, String name, Bytes key) {
-        return Files.exists(clients.resolve(name))
+        return Files.exists(clients.resolve(name)) && !ClientEnrolment.wasInterrupted(clients.resolve(name))
                 ? clients.resolve(name + "-" + key.toHex().substring(0, 8))
                 : clients.resolve(name);
-    }
-
-    /** The secret is written first: a key without its file could only be revoked. */
-    private static long enrol(ConcordatAdmin admin, String name, ClientFile identity, Path file) {
-        if (admin.clients().stream().anyMatch(client -> client.name().equals(name))) {
-            throw CommandFailed.usage("there is a client '" + name + "' already", "another name, or `client revoke`");
-        }
-        Path directory = file.toAbsolutePath().resolveSibling("");
-        Path facts = directory.resolve(ClusterFile.NAME);
-        try {
-            Files.createDirectories(directory);
-            SecretFile.create(file, identity.write());
-            Files.writeString(facts, admin.first().write());
-            try {
-                Configuration now =
-                        admin.addClient(new EnrolledClient(name, identity.key().publicKey(), identity.admin()));
-                EpochsFile.write(directory, admin.history());
-                return now.epoch();
-            } catch (ClientException e) {
-                if (e.code() == ErrorCode.TIMEOUT) {
-                    throw CommandFailed.of(e).with(Map.of("file", file.toString()));
-                }
-                Files.delete(file);
-                Files.delete(facts);
-                throw e;
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Command(

@@ -298,7 +298,7 @@ public final class ClusterCommand {
             return new NodeProcesses(directory());
         }
 
-        /** In {@code logs 2} and {@code logs b} the argument is a member, unless there is a cluster in such a directory. */
+        /** In {@code logs 2} and {@code logs b} the argument is a member, unless it names a cluster. */
         @Nullable
         String memberInsteadOfDirectory() {
             if (argument == null || (Files.exists(argument) && NodeProcesses.hasCluster(argument))) {

@@ -41,9 +41,8 @@ public final class CounterCommands {
             @Option(
                             names = "--from",
                             paramLabel = "NODE",
-                            description =
-                                    "Let the node with this number or name answer, leader or not; as linearizable as the"
-                                            + " leader itself.")
+                            description = "Let the node with this number or name answer, leader or not; as linearizable"
+                                    + " as the leader itself.")
                     @Nullable
                     String from,
             @Mixin ClientOptions target,

@@ -1,6 +1,7 @@
 package io.concordat.cli.command;
 
 import io.concordat.api.Condition;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClusterClient;
@@ -27,9 +28,10 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
     /** Every start and election passes through these. */
     private static final Set<String> PASSING = Set.of(Condition.BEHIND, Condition.NO_QUORUM);
 
-    record Reported(int node, Condition condition) {
+    /** {@code name} is empty for a member without one. */
+    record Reported(int node, String name, Condition condition) {
         Map<String, Object> json() {
-            return Json.object(
+            Map<String, Object> json = Json.object(
                     "node",
                     node,
                     "group",
@@ -38,11 +40,15 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
                     condition.code(),
                     "message",
                     condition.message());
+            if (!name.isEmpty()) {
+                json.put("name", name);
+            }
+            return json;
         }
 
         @Override
         public String toString() {
-            return "node " + node + ", " + condition;
+            return "node " + node + (name.isEmpty() ? "" : " (" + name + ")") + ", " + condition;
         }
     }
 
@@ -56,8 +62,10 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
                 if (answer.status() != null) {
                     answer.status()
                             .getConditionsMap()
-                            .forEach((code, message) ->
-                                    reported.add(new Reported(node, new Condition(target.group(), code, message))));
+                            .forEach((code, message) -> reported.add(new Reported(
+                                    node,
+                                    MemberNames.of(client.history(), node),
+                                    new Condition(target.group(), code, message))));
                 }
             });
             List<Reported> differing = reported.stream()

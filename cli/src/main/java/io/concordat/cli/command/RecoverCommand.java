@@ -1,9 +1,12 @@
 package io.concordat.cli.command;
 
 import io.concordat.api.StateMachine;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
+import io.concordat.files.ClientFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.RestoredCluster;
@@ -12,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,10 +90,22 @@ public final class RecoverCommand extends ResultCommand {
             confirm();
         }
         RestoredCluster made = recovery.run();
-        Output.say("WARNING: acknowledged commands that node " + node + " did not have are lost. The cluster has one"
-                + " member under raft and tolerates no fault: add members with `concordat member add`.");
+        NewMembers members = NewMembers.in(home);
+        ClusterMember survivor = members.all().get(0);
+        Output.say("WARNING: acknowledged commands that node " + MemberNames.shown(survivor) + " did not have are lost."
+                + " The cluster has one member under raft and tolerates no fault: "
+                + (members.joinWithSecret()
+                        ? "start it, then empty the directories of the others and start them."
+                                + " They join with the secret."
+                        : "add members with `concordat member add`."));
+        secret.file().ifPresent(given -> members.noteIfSecretIsVoid());
+        if (Files.exists(home.resolve(ClientFile.ADMIN))) {
+            Output.say("note: " + home.resolve(ClientFile.ADMIN) + " is the key of an administrator. Keep a copy on"
+                    + " another machine: it may be the only one.");
+        }
         Map<String, Object> facts = RestoreCommand.facts(made, home);
         facts.put("node", node);
+        facts.put("members", members.json());
         output.result(
                 facts,
                 "recovered " + home + ": " + BackupCommand.upTo(made.indexes())

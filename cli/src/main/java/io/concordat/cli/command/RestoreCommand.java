@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -91,12 +92,19 @@ public final class RestoreCommand extends ResultCommand {
         if (!advice.isEmpty()) {
             Output.say("note: " + advice + ".");
         }
+        NewMembers members = NewMembers.in(directory);
+        secret.file().ifPresent(given -> members.noteIfSecretIsVoid());
+        Map<String, Object> facts = facts(made, directory);
+        facts.put("members", members.json());
         output.result(
-                facts(made, directory),
+                facts,
                 "made " + directory + ": " + made.nodes().size() + " nodes, " + made.protocol() + "; "
                         + BackupCommand.upTo(made.indexes())
                         + ". Give clients the new cluster.toml. Start it when the old cluster has stopped and its"
-                        + " leases have ended");
+                        + " leases have ended"
+                        + members.directories().stream()
+                                .map(line -> "\n" + line)
+                                .collect(Collectors.joining()));
         return 0;
     }
 

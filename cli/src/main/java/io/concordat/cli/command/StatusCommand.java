@@ -1,6 +1,8 @@
 package io.concordat.cli.command;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
@@ -69,12 +71,15 @@ public final class StatusCommand extends ClientCommand {
         }
     }
 
-    private record Report(ClusterStatus status, Map<Integer, Integer> evidence) {}
+    private record Report(ClusterStatus status, Map<Integer, Integer> evidence, EpochHistory history) {}
 
     private static Report ask(ClientOptions group) {
         try (ClusterConnection connection = group.connect()) {
             ClusterStatus status = ClusterStatus.ask(connection, group.timeout());
-            return new Report(status, evidence(group.group(), connection, status));
+            return new Report(
+                    status,
+                    evidence(group.group(), connection, status),
+                    connection.client().history());
         }
     }
 
@@ -95,7 +100,12 @@ public final class StatusCommand extends ClientCommand {
     private static List<Map<String, Object>> rows(Map<String, Report> groups, VersionColumns versions) {
         List<Map<String, Object>> rows = new ArrayList<>();
         groups.forEach((group, report) -> report.status().answers().forEach((node, answer) -> {
-            Map<String, Object> row = row(node, answer, report.evidence().get(node));
+            Map<String, Object> row = Json.object("node", node);
+            String name = MemberNames.of(report.history(), node);
+            if (!name.isEmpty()) {
+                row.put("name", name);
+            }
+            row.putAll(row(node, answer, report.evidence().get(node)));
             if (groups.size() > 1) {
                 row.put("group", group);
             }

@@ -68,6 +68,9 @@ class ChangedClusterTest {
                     .forEach((command, reason) ->
                             assertThat(cluster.json(command).exits(2).err()).contains(reason));
 
+            assertThat(cluster.json("client add --name cluster-secret").exits(2).err())
+                    .contains("revoked with the secret");
+
             cluster.stop(3);
             assertThat(cluster.json("member remove 1").exits(3).err()).contains("would lose the quorum", "node 3");
             assertThat(cluster.json("member ls --timeout 30s").exits(0).objects())

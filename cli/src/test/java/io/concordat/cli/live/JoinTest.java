@@ -97,6 +97,8 @@ class JoinTest {
                 .containsEntry("name", "b");
         assertThat(cluster.json("leader transfer b --timeout 30s").exits(0).object())
                 .containsEntry("name", "b");
+        assertThat(cluster.json("status --timeout 30s").exits(0).objects().get(1))
+                .containsEntry("name", "b");
         assertThat(cluster.json("counter get x --from b --timeout 30s").exits(0).object())
                 .containsEntry("value", 3L);
         String third = "member add --host 127.0.0.1 --base-port " + PortAllocator.freeRun(10);
@@ -194,6 +196,22 @@ class JoinTest {
         join(token, begun).exits(0);
         cluster.start(2);
         cluster.json("member promote 2").exits(0);
+    }
+
+    @Test
+    void anInterruptedClientAddContinuesWithItsKeyUnlessThatWasRevoked() throws Exception {
+        Path mark = cluster.directory().resolve("clients/shop/enrolling");
+        String attempt = cluster.facts().id().toHex() + " shop 0";
+        Object key = cluster.json("client add --name shop").exits(0).object().get("key");
+        assertThat(mark).doesNotExist();
+
+        Files.writeString(mark, attempt);
+        cluster.json("client add --name shop --role admin").exits(2);
+        assertThat(cluster.json("client add --name shop").exits(0).object()).containsEntry("key", key);
+
+        Files.writeString(mark, attempt);
+        cluster.json("client revoke shop").exits(0);
+        assertThat(cluster.json("client add --name shop").exits(0).object()).doesNotContainEntry("key", key);
     }
 
     @Test

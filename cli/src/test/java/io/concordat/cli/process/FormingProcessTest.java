@@ -56,6 +56,10 @@ class FormingProcessTest {
                         .exits(8)
                         .err())
                 .contains("the secrets differ");
+        assertThat(shell.run(exported + program + "client add --role admin --timeout 60s")
+                        .exits(2)
+                        .err())
+                .contains("--out DIR");
         assertThat(shell.inProcess("node ./c --peers " + peers + " --self c --secret ./secret")
                         .exits(2)
                         .err())

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The client key in the directory of a member ends with that member. The name of the key tells whose it is: it holds the
- * name of a member that has come from a list of peers, or else the number of the node ({@link Invitation#ofNode}).
+ * The client key in the directory of a member ends with that member. The name of the key tells whose it is: it holds
+ * the name of a member that has come from a list of peers, or else the number of the node ({@link Invitation#ofNode}).
  */
 public final class MemberKeys {
     private MemberKeys() {}
@@ -23,6 +23,21 @@ public final class MemberKeys {
     /** Whether {@code client} is the key of {@code member}. */
     public static boolean isOf(ClusterMember member, EnrolledClient client) {
         return !member.name().isEmpty() && !client.admin() && client.name().equals(nameFor(member.name()));
+    }
+
+    /** Makes the enrolled {@code key} that of {@code member}, if it has a name. Its earlier key stays, unnamed. */
+    public static Configuration assigned(Configuration next, ClusterMember member, Bytes key) {
+        String name = nameFor(member.name());
+        if (member.name().isEmpty()
+                || next.clients().stream()
+                        .anyMatch(client -> client.admin() && client.name().equals(name))) {
+            return next;
+        }
+        return next.withClients(next.clients().stream()
+                .map(client -> client.key().equals(key)
+                        ? new EnrolledClient(name, key, false)
+                        : isOf(member, client) ? new EnrolledClient("", client.key(), false) : client)
+                .toList());
     }
 
     /** {@code next} without the key of {@code member}. */

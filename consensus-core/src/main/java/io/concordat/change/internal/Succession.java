@@ -56,6 +56,14 @@ public final class Succession {
                 .orElse(member);
     }
 
+    /** {@code configuration} with all members at their last real addresses. */
+    public static Configuration atHome(Configuration configuration, EpochHistory history) {
+        Roster roster = configuration.roster();
+        return configuration.withRoster(new Roster(
+                roster.protocol(),
+                roster.members().stream().map(member -> atHome(member, history)).toList()));
+    }
+
     /** {@code next} with {@code learner} as a voter, in the place of its predecessor if it has one. */
     public static Configuration promoted(Configuration next, ClusterMember learner) {
         return predecessor(next.roster(), learner.node())

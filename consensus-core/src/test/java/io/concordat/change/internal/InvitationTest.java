@@ -75,11 +75,15 @@ class InvitationTest {
 
     @Test
     void aSuccessorRemovesItsPredecessorAndNoOtherVoter() {
-        Configuration present = Succession.begun(JOINED.withMember(member(4, true)), member(1, true), 2);
+        ClusterMember lost = new ClusterMember(1, key("1"), true, "h1", 1, 2, "a");
+        Configuration present = with(
+                Succession.begun(JOINED.withMember(member(4, true)), lost, 2),
+                new EnrolledClient("member-a", key("program"), false));
         Invitation right = Invitation.of(present, key("own")).orElseThrow();
         Configuration promoted = right.promoted(present.next());
 
         assertThat(promoted.roster().voters()).extracting(ClusterMember::node).containsExactly(2, 4);
+        assertThat(promoted.membership().clientKeys()).doesNotContain(key("program"));
         assertThat(right.violation(present, promoted, 0)).isNull();
         assertThat(right.violation(present, promoted.withoutMember(4), 0)).contains("may only promote");
         assertThat(new Invitation(3, 0, true).promoted(present.next()).roster().voters())

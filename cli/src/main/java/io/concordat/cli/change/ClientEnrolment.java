@@ -1,0 +1,127 @@
+package io.concordat.cli.change;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.MemberKeys;
+import io.concordat.cli.CommandFailed;
+import io.concordat.client.ClientException;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.OutputDirectory;
+import io.concordat.net.SecretFile;
+import io.concordat.remote.ConcordatAdmin;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Writes the directory of a client, and enrols its key. The key is durable first: without its file it could only be
+ * revoked. An attempt that was interrupted is continued with the same key.
+ *
+ * @param drawn the identity, unless an earlier attempt has left one
+ */
+record ClientEnrolment(String name, ClientFile drawn, Path directory) {
+    /** Holds the cluster, the name and the epoch of an attempt, until its key is known to be enrolled. */
+    private static final String BEGUN = "enrolling";
+
+    /** The enrolled key, and the epoch that has it. */
+    record Done(Bytes key, long epoch) {}
+
+    static boolean wasInterrupted(Path directory) {
+        return Files.exists(directory.resolve(BEGUN));
+    }
+
+    Path file() {
+        return directory.resolve(drawn.admin() ? ClientFile.ADMIN : ClientFile.NAME);
+    }
+
+    Done run(ConcordatAdmin admin) {
+        try {
+            Configuration present = admin.configuration();
+            String attempt = admin.first().id().toHex() + " " + name + " ";
+            boolean resumed = wasInterrupted(directory) && resumes(present, attempt);
+            Bytes key = (resumed ? ClientFile.read(file()) : drawn).key().publicKey();
+            requireFreeName(present, key);
+            if (!resumed) {
+                OutputDirectory.fill(directory, () -> {
+                    SecretFile.create(file(), drawn.write());
+                    Files.writeString(
+                            directory.resolve(ClusterFile.NAME), admin.first().write());
+                    DurableFiles.replace(directory.resolve(BEGUN), attempt + present.epoch());
+                    return directory;
+                });
+            }
+            long epoch = enrol(admin, key, resumed);
+            EpochsFile.write(directory, admin.history());
+            Files.delete(directory.resolve(BEGUN));
+            return new Done(key, epoch);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A key that is not enrolled in a later epoch may have been revoked since, so it is never used again. */
+    private boolean resumes(Configuration present, String attempt) throws IOException {
+        String mark = Files.readString(directory.resolve(BEGUN));
+        if (!mark.startsWith(attempt) || Files.notExists(file())) {
+            throw CommandFailed.usage(
+                    directory + " is not empty: another `client add` was interrupted there; nothing was touched",
+                    "that command again, with its --name and --role, or another directory");
+        }
+        Bytes key = ClientFile.read(file()).key().publicKey();
+        if (mark.equals(attempt + present.epoch())
+                || present.clients().stream().anyMatch(client -> client.key().equals(key))) {
+            return true;
+        }
+        undo();
+        return false;
+    }
+
+    private void requireFreeName(Configuration present, Bytes key) {
+        if (present.clients().stream()
+                .anyMatch(client -> client.name().equals(name) && !client.key().equals(key))) {
+            throw CommandFailed.usage("there is a client '" + name + "' already", "another name, or `client revoke`");
+        }
+        EnrolledClient added = new EnrolledClient(name, key, drawn.admin());
+        if (added.isOfSecret()
+                || present.roster().members().stream().anyMatch(member -> MemberKeys.isOf(member, added))) {
+            throw CommandFailed.usage(
+                    "a key called '" + name + "' would be revoked with the "
+                            + (added.isOfSecret() ? "secret" : "member"),
+                    "another name");
+        }
+    }
+
+    private long enrol(ConcordatAdmin admin, Bytes key, boolean resumed) throws IOException {
+        try {
+            return admin.addClient(new EnrolledClient(name, key, drawn.admin())).epoch();
+        } catch (ClientException e) {
+            if (e.code() == ErrorCode.TIMEOUT) {
+                throw CommandFailed.of(e)
+                        .with(Map.of("file", file().toString()))
+                        .next("Repeat the command with --name " + name + ": it continues with the same key.");
+            }
+            if (!resumed) {
+                undo();
+            }
+            throw e;
+        }
+    }
+
+    private void undo() throws IOException {
+        for (Path each : List.of(
+                directory.resolve(BEGUN),
+                file(),
+                directory.resolve(ClusterFile.NAME),
+                directory.resolve(EpochsFile.NAME))) {
+            Files.deleteIfExists(each);
+        }
+    }
+}
