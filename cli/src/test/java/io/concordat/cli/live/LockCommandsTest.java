@@ -3,6 +3,7 @@ package io.concordat.cli.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
+import io.concordat.cli.process.SharedClasses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -124,12 +125,8 @@ class LockCommandsTest {
 
     private static Process process(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(interruptible());
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.concordat.cli.Main",
-                "lock"));
+        command.addAll(SharedClasses.get().program());
+        command.add("lock");
         command.addAll(List.of(arguments));
         command.addAll(List.of("--cluster", cluster.directory().toString()));
         return new ProcessBuilder(command)

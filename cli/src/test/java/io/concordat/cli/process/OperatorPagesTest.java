@@ -16,35 +16,50 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The console commands of the pages about changes run in their order, against node processes. The program itself runs
- * in this process, which saves a start of the JVM for each line.
+ * in this process, which saves a start of the JVM for each line. The pages share one cluster, so those that name
+ * its first three nodes come first.
  */
 @Tag("process")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OperatorPagesTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```console\\n(.*?)^```$");
     private static final Pattern ASSIGNMENT = Pattern.compile("([A-Z]+)=\\$\\((.*)\\)");
     private static final Pattern VARIABLE = Pattern.compile("\"\\$([A-Z]+)\"");
     private static final Pattern FILE = Pattern.compile("node-\\d|clients/.*|.*\\.(json|toml)");
 
-    private final Map<String, String> variables = new HashMap<>();
+    private static final Map<String, String> VARIABLES = new HashMap<>();
 
     @TempDir
-    Path home;
+    static Path home;
 
-    @AfterEach
-    void down() {
+    @BeforeAll
+    static void up() {
+        String ports = Integer.toString(PortAllocator.freeRun(100));
+        Ran.concordat("init", home.toString(), "--base-port", ports, "--set", "jvm.heap=256MiB")
+                .exits(0);
+        json("cluster up");
+        json("counter add before 7");
+    }
+
+    @AfterAll
+    static void down() {
         new NodeProcesses(home).stopAll();
     }
 
     @Test
+    @Order(3)
     void aMachineIsAddedReplacedAndRemoved() throws Exception {
-        start(3);
         follow("docs/operate/members.md");
 
         assertThat(json("member ls").objects())
@@ -64,8 +79,8 @@ class OperatorPagesTest {
     }
 
     @Test
+    @Order(2)
     void keysAreRotated() throws Exception {
-        start(3);
         String nodeKey = Files.readString(home.resolve("node-1/node.key"));
         Path oldAdmin = Files.createDirectory(home.resolve("old-admin"));
         for (String file : List.of("admin.toml", "cluster.toml")) {
@@ -81,13 +96,17 @@ class OperatorPagesTest {
     }
 
     @Test
+    @Order(4)
     void settingsAndTheProtocolChange() throws Exception {
-        start(4);
+        // PBFT needs a fourth voter.
+        Object token = json("member add --host 127.0.0.1").object().get("token");
+        json("member promote " + json("join " + token + " node-9").object().get("node"));
+        long before = epoch();
         follow("docs/operate/settings.md");
 
         assertThat(json("config print").objects())
                 .contains(
-                        Map.of("key", "limits.name-bytes", "value", "1KiB", "from", "epoch 5"),
+                        Map.of("key", "limits.name-bytes", "value", "1KiB", "from", "epoch " + (before + 5)),
                         Map.of("key", "raft.heartbeat-interval", "value", "", "from", "default"));
         json("counter add " + "n".repeat(1_000));
         assertThat(json("counter get hits").object()).containsEntry("value", 1L);
@@ -96,8 +115,8 @@ class OperatorPagesTest {
     }
 
     @Test
+    @Order(1)
     void nodesAreUpgradedOneByOne() throws Exception {
-        start(3);
         List<Map<String, Object>> before = json("cluster ps").objects();
         follow("docs/operate/upgrade.md");
 
@@ -107,12 +126,11 @@ class OperatorPagesTest {
         assertThat(json("counter get before").object()).containsEntry("value", 7L);
     }
 
-    private void start(int nodes) {
-        String ports = Integer.toString(PortAllocator.freeRun(50));
-        Ran.concordat("init", home.toString(), "--nodes", "" + nodes, "--base-port", ports, "--set", "jvm.heap=256MiB")
-                .exits(0);
-        json("cluster up");
-        json("counter add before 7");
+    private static long epoch() {
+        return json("status").objects().stream()
+                .mapToLong(row -> (Long) row.get("epoch"))
+                .max()
+                .orElseThrow();
     }
 
     private void follow(String page) throws IOException, InterruptedException {
@@ -124,7 +142,7 @@ class OperatorPagesTest {
         for (String line : lines) {
             Matcher assignment = ASSIGNMENT.matcher(line.substring(2));
             if (assignment.matches()) {
-                variables.put(assignment.group(1), run(assignment.group(2)).strip());
+                VARIABLES.put(assignment.group(1), run(assignment.group(2)).strip());
             } else {
                 run(line.substring(2));
             }
@@ -140,18 +158,18 @@ class OperatorPagesTest {
         return pipe.length == 1 ? out : run("< '" + Files.writeString(home.resolve(".piped"), out) + "' " + pipe[1]);
     }
 
-    private Ran json(String arguments) {
+    private static Ran json(String arguments) {
         return program(arguments + " -o json").exits(0);
     }
 
     /** As if it ran in the directory of the cluster, with time for a busy machine. */
-    private Ran program(String arguments) {
+    private static Ran program(String arguments) {
         List<String> words = new ArrayList<>();
         for (String word : arguments.split(" ", -1)) {
             Matcher variable = VARIABLE.matcher(word);
             words.add(
                     variable.matches()
-                            ? variables.get(variable.group(1))
+                            ? VARIABLES.get(variable.group(1))
                             : FILE.matcher(word).matches() ? home.resolve(word).toString() : word);
         }
         if (!arguments.matches("join .*|cluster \\w+ node-.*|.* --cluster .*")) {
@@ -160,6 +178,6 @@ class OperatorPagesTest {
         if (!arguments.startsWith("cluster ")) {
             words.addAll(List.of("--timeout", "60s"));
         }
-        return Ran.concordat(words.toArray(String[]::new));
+        return Shell.inProcess(words);
     }
 }

@@ -51,11 +51,15 @@ final class Shell {
 
     /** Saves the start of a JVM where the launcher is not the subject. Words that begin with "./" are paths. */
     Ran inProcess(String arguments) {
-        return Ran.concordat(Arrays.stream(arguments.split(" "))
+        return inProcess(Arrays.stream(arguments.split(" "))
                 .map(word -> word.startsWith("./")
                         ? directory.resolve(word).normalize().toString()
                         : word)
-                .toArray(String[]::new));
+                .toList());
+    }
+
+    static Ran inProcess(List<String> words) {
+        return SharedClasses.get().during(() -> Ran.concordat(words.toArray(String[]::new)));
     }
 
     Ended run(String line) throws IOException, InterruptedException {
@@ -84,7 +88,8 @@ final class Shell {
 
     private ProcessBuilder builder(String line) {
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(directory.toFile());
-        builder.environment().put("CONCORDAT_CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("CONCORDAT_CLASSPATH", SharedClasses.get().classPath());
+        builder.environment().put("CONCORDAT_JAVA_OPTIONS", SharedClasses.get().javaOptions());
         builder.environment().remove("CONCORDAT_CLUSTER");
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return builder.redirectInput(Path.of("/dev/null").toFile());
