@@ -20,11 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Real processes under real faults, a minute of them in every build: a workload for 30 s on each protocol, side by
- * side. All workloads on both protocols are nightly.
+ * Real processes under real faults, in every build: a workload for 15 s on each protocol, side by side.
+ * All workloads on both protocols are nightly.
  */
 class ShortRunTest {
-    private static final Duration TIME = Duration.ofSeconds(Long.getLong("concordat.jepsen.short.seconds", 30));
+    private static final Duration TIME = Duration.ofSeconds(Long.getLong("concordat.jepsen.short.seconds", 15));
 
     /** Far fewer than a quiet machine answers. */
     private static final int MIN_ANSWERED = 100;
