@@ -78,8 +78,11 @@
     <jmh.version>1.37</jmh.version>
     <!-- Histories recorded elsewhere, and the switch that rewrites text scripts, reach the tests through this. -->
     <test.jvm.arguments />
-    <!-- Tests and their node processes are too short for the optimizing compiler, which would take half of the CPU. -->
-    <test.jvm.speed>-XX:TieredStopAtLevel=1</test.jvm.speed>
+    <test.module.arguments />
+    <!-- Tests and their node processes are too short for the optimizing compiler and for a concurrent collector. -->
+    <test.process.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.process.speed>
+    <!-- A test JVM optimizes only hashes and signatures, which are several times slower otherwise. -->
+    <test.jvm.speed>-XX:+UseSerialGC -Xmn192m -XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.jvm.speed>
     <!-- What takes too long for every build is tagged "nightly"; the profile of that name runs it, and more "seeds". -->
     <test.groups />
     <test.nightly>false</test.nightly>
@@ -87,7 +90,8 @@
     <!-- Error Prone's errors and NullAway fail every build. Its warnings take a minute; the profile "lint" computes them. -->
     <source.warnings>-XepDisableAllWarnings</source.warnings>
     <main.source.checks>-Xplugin:ErrorProne ${source.warnings} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.concordat -XepOpt:NullAway:UnannotatedSubPackages=io.concordat.*[.]wire</main.source.checks>
-    <test.source.checks>-Xplugin:ErrorProne ${source.warnings} -Xep:NullAway:OFF</test.source.checks>
+    <!-- Error Prone starts anew for each compilation, which takes seconds. It checks the tests in the profile "lint". -->
+    <test.source.checks>-proc:none</test.source.checks>
     <test.excluded.groups>nightly</test.excluded.groups>
   </properties>
   <dependencyManagement>
@@ -323,9 +327,9 @@
           <version>3.5.4</version>
           <configuration>
             <rerunFailingTestsCount>0</rerunFailingTestsCount>
-            <argLine>-Xmx1g -Dconcordat.nightly=${test.nightly} ${test.sizes} ${test.jvm.speed} ${test.jvm.arguments}</argLine>
+            <argLine>-Xmx1g -Dconcordat.nightly=${test.nightly} ${test.sizes} ${test.jvm.speed} ${test.module.arguments} ${test.jvm.arguments}</argLine>
             <environmentVariables>
-              <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.jvm.speed}</CONCORDAT_NODE_OPTIONS>
+              <CONCORDAT_NODE_OPTIONS>-XX:+TieredCompilation ${test.process.speed}</CONCORDAT_NODE_OPTIONS>
             </environmentVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
@@ -478,15 +482,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- A quick answer: no Error Prone, no archive, and no tests with seeds, whole clusters or large files. -->
+    <!-- A quick answer: no Error Prone, no check of the format, and no tests with seeds, whole clusters or large files. -->
     <profile>
       <id>fast</id>
       <properties>
         <main.source.checks>-proc:none</main.source.checks>
-        <test.source.checks>-proc:none</test.source.checks>
+        <spotless.check.skip>true</spotless.check.skip>
         <test.excluded.groups>nightly | seeds | process | tool | root</test.excluded.groups>
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</surefire.excludesFile>
-        <assembly.skipAssembly>true</assembly.skipAssembly>
       </properties>
     </profile>
     <!-- .ci/run fails on new warnings. InlineMeSuggester would put Error Prone's annotations into the API. -->
@@ -494,6 +497,7 @@
       <id>lint</id>
       <properties>
         <source.warnings>-Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:InlineMeSuggester:OFF -Xep:DefaultLocale:WARN</source.warnings>
+        <test.source.checks>-Xplugin:ErrorProne ${source.warnings} -Xep:NullAway:OFF</test.source.checks>
       </properties>
     </profile>
     <profile>
@@ -502,6 +506,7 @@
         <test.groups>nightly | seeds</test.groups>
         <test.nightly>true</test.nightly>
         <test.jvm.speed />
+        <test.process.speed />
         <test.sizes>-Dconcordat.fuzz=1000000 -Dconcordat.schedules=1000000 -Dconcordat.limiter.seconds=30 -Dconcordat.limiter.seeds=400 -Dconcordat.jepsen.short.seconds=70 -Dexamples.seeds=50</test.sizes>
         <test.excluded.groups />
       </properties>

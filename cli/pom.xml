@@ -8,6 +8,13 @@
   </parent>
   <artifactId>concordat-cli</artifactId>
   <name>Concordat cli</name>
+  <properties>
+    <!-- Much of the time of these tests is waiting for clusters. -->
+    <forkCount>2</forkCount>
+    <test.module.arguments>"-Dconcordat.shared-classes=${project.build.directory}/shared-classes"</test.module.arguments>
+    <!-- Only a build without tests packs the archive; see the profiles. -->
+    <assembly.skipAssembly>true</assembly.skipAssembly>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>
@@ -193,11 +200,35 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <id>archive-if-tests-are-not-run</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <assembly.skipAssembly>false</assembly.skipAssembly>
+      </properties>
+    </profile>
+    <profile>
+      <id>archive-if-tests-are-not-compiled</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <assembly.skipAssembly>false</assembly.skipAssembly>
+      </properties>
+    </profile>
     <!-- Runs the benchmarks, alone: mvn -Pjmh -pl cli -am -DskipTests verify -Djmh.arguments="-f 1 Signature" -->
     <profile>
       <id>jmh</id>
       <properties>
         <jmh.arguments>-f 1 -wi 5 -w 2s -i 5 -r 2s -prof gc .*</jmh.arguments>
+        <!-- Allows annotation processors: JMH generates its harness with one. -->
+        <test.source.checks>-implicit:class</test.source.checks>
       </properties>
       <build>
         <plugins>

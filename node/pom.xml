@@ -8,6 +8,10 @@
   </parent>
   <artifactId>concordat-node</artifactId>
   <name>Concordat node</name>
+  <properties>
+    <!-- Much of the time of these tests is waiting for clusters. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -9,8 +9,9 @@
   <artifactId>concordat-simulation</artifactId>
   <name>Concordat simulation</name>
   <properties>
-    <!-- Simulations run long enough for the optimizing compiler, and need no concurrent collector. -->
-    <test.jvm.speed>-XX:+UseParallelGC -Xmn256m</test.jvm.speed>
+    <!-- Simulations run long enough for the optimizing compiler, and need no concurrent collector. Less inlining
+         reduces the compiler's work. -->
+    <test.jvm.speed>-XX:+UseSerialGC -Xmn256m -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.jvm.speed>
   </properties>
   <dependencies>
     <dependency>
