@@ -10,9 +10,11 @@ import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,25 @@ public interface ProofRules {
     /** Why this evidence is invalid, or null. */
     @Nullable
     String validate(ProofContext proofContext, Evidence evidence);
+
+    /** The record whose payload proves the snapshot that a log marks; null if the word of one member is enough. */
+    default @Nullable RecordKey snapshotProof() {
+        return null;
+    }
+
+    /**
+     * The records that a member needs if its log begins after {@code snapshot}, which it has fetched.
+     *
+     * @param proof the payload of the {@link #snapshotProof} of the member that offers it
+     * @throws MalformedException if that does not prove this snapshot
+     */
+    default List<RecordOp.Put> beginAfter(ProofContext proofContext, SnapshotId snapshot, Bytes proof)
+            throws MalformedException {
+        if (certifies()) {
+            throw new MalformedException("this protocol proves no snapshots");
+        }
+        return List.of();
+    }
 
     /** The check of one group: first all records, then all entries, then the end. */
     interface Audit {

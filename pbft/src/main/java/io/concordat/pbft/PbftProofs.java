@@ -19,6 +19,7 @@ import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProofRules;
@@ -26,6 +27,7 @@ import io.concordat.protocol.ProofRules.Evidence;
 import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -65,6 +67,27 @@ final class PbftProofs implements ProofRules {
         } catch (BadSignatureException e) {
             return badSignature(e);
         }
+    }
+
+    @Override
+    public RecordKey snapshotProof() {
+        return new RecordKey(RecordKind.OWN_MESSAGE, PbftRecords.MARKED);
+    }
+
+    @Override
+    public List<RecordOp.Put> beginAfter(ProofContext proofContext, SnapshotId snapshot, Bytes proof)
+            throws MalformedException {
+        CheckpointCertificate certificate = ByteReader.all(proof, CheckpointCertificate::decode);
+        String error = Certificates.validate(certificate, snapshot, Quorums.of(proofContext.members()));
+        if (error != null) {
+            throw new MalformedException(error);
+        }
+        try {
+            checks(proofContext).check(certificate.statements());
+        } catch (BadSignatureException e) {
+            throw new MalformedException(badSignature(e));
+        }
+        return List.of(PbftRecords.stable(certificate), PbftRecords.marked(certificate));
     }
 
     @Override

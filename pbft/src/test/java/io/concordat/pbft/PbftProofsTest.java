@@ -194,6 +194,26 @@ class PbftProofsTest {
         assertThat(examination.snapshot(snapshot(65, A, B, 100))).contains("another state");
     }
 
+    @Test
+    void aLogBeginsOnlyAfterASnapshotThatAQuorumOfItsEpochHasSigned() throws MalformedException {
+        CheckpointCertificate signed = TestSignatures.checkpoint(64, FOUR);
+        Bytes proof = PbftRecords.marked(signed).payload();
+        SnapshotId right = snapshot(64, A, B, 100);
+        ProofContext nextEpoch = new ProofContext(
+                new GroupContext(CONTEXT.cluster(), 0, 1),
+                PROOF_CONTEXT.members(),
+                TestSignatures.verifier(),
+                Limits.DEFAULTS);
+
+        assertThat(PROOFS.beginAfter(PROOF_CONTEXT, right, proof))
+                .containsExactly(PbftRecords.stable(signed), PbftRecords.marked(signed));
+        assertThatThrownBy(() -> PROOFS.beginAfter(PROOF_CONTEXT, snapshot(64, A, A, 100), proof))
+                .hasMessageContaining("its state is");
+        assertThatThrownBy(() -> PROOFS.beginAfter(nextEpoch, right, proof)).isInstanceOf(MalformedException.class);
+        assertThatThrownBy(() -> PROOFS.beginAfter(PROOF_CONTEXT, right, Bytes.EMPTY))
+                .isInstanceOf(MalformedException.class);
+    }
+
     private static SnapshotId snapshot(long index, Hash chain, Hash root, long bytes) {
         return new SnapshotId(index, 0, chain, root, A, bytes, 1);
     }

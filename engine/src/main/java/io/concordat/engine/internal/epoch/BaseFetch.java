@@ -6,15 +6,18 @@ import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.protocol.SnapshotMark;
+import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the base of the newest epoch: the snapshot of the state before its first entry. It tries until it has
- * succeeded or is abandoned. Confined to the group's loop.
+ * Fetches the base of the newest epoch: the snapshot of the state before its first entry. If the voters have removed it,
+ * fetches a later snapshot. It tries until it has succeeded or is abandoned. Confined to the group's loop.
  */
 public final class BaseFetch {
     private static final Logger LOG = LoggerFactory.getLogger(BaseFetch.class);
@@ -24,16 +27,19 @@ public final class BaseFetch {
     private final EpochLinks links;
     private final SnapshotFetch.Context context;
     private final SnapshotStore store;
-    private final Consumer<SnapshotMark> done;
+    private final LaterOffers later;
+    private final Consumer<EntrySnapshot> done;
     private @Nullable SnapshotFetch fetch;
 
-    /** {@code done} gets the base when it is verified and durable. */
+    /** {@code done} gets the snapshot when it is verified and durable. */
     public BaseFetch(
-            EpochHistory history,
+            LaterOffers later,
             EpochLinks links,
             SnapshotFetch.Context context,
             SnapshotStore store,
-            Consumer<SnapshotMark> done) {
+            Consumer<EntrySnapshot> done) {
+        EpochHistory history = later.history();
+        this.later = later;
         this.boundary = history.boundary(history.epoch());
         this.offers = new SnapshotOffers(history);
         this.links = links;
@@ -42,8 +48,15 @@ public final class BaseFetch {
         this.done = done;
     }
 
+    /** Later snapshots are chosen here, and not when they are offered, so that the fastest voter does not always win. */
     public void tick() {
-        if (fetch == null) {
+        LaterOffers.Proved offer = fetch == null ? later.take() : null;
+        if (offer != null) {
+            List<Integer> sources = Stream.concat(Stream.of(offer.sender()), links.connected().stream())
+                    .distinct()
+                    .toList();
+            start(offer.id(), sources, offer.records());
+        } else if (fetch == null) {
             links.connected().forEach(node -> links.send(node, new EpochMessage.AskOffers()));
         }
     }
@@ -53,9 +66,17 @@ public final class BaseFetch {
         SnapshotOffers.Choice choice =
                 fetch == null ? offers.best(id -> id.position().equals(boundary)) : null;
         if (choice != null) {
-            fetch = new SnapshotFetch(context, store, choice.id(), choice.sourcesAmong(links.connected()), this::ended);
-            fetch.start();
+            start(choice.id(), choice.sourcesAmong(links.connected()), List.of());
         }
+    }
+
+    public void received(int node, EpochMessage.LaterOffer offered) {
+        later.put(node, offered);
+    }
+
+    private void start(SnapshotId id, List<Integer> sources, List<RecordOp.Put> proof) {
+        fetch = new SnapshotFetch(context, store, id, sources, outcome -> ended(outcome, proof));
+        fetch.start();
     }
 
     public void received(int node, SnapshotMessage piece) {
@@ -64,11 +85,11 @@ public final class BaseFetch {
         }
     }
 
-    private void ended(Event outcome) {
+    private void ended(Event outcome, List<RecordOp.Put> proof) {
         if (outcome instanceof Event.SnapshotReady ready) {
-            done.accept(ready.mark());
+            done.accept(new EntrySnapshot(ready.mark(), proof));
         } else if (outcome instanceof Event.SnapshotFailed failed) {
-            LOG.warn("the snapshot at {} is fetched again: {}", boundary.index(), failed.reason());
+            LOG.warn("the snapshot at {} is fetched again: {}", failed.id().index(), failed.reason());
             offers.clear();
             fetch = null;
         }

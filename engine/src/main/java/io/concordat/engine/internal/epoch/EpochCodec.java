@@ -13,6 +13,7 @@ import io.concordat.engine.internal.epoch.EpochMessage.Entries;
 import io.concordat.engine.internal.epoch.EpochMessage.Epochs;
 import io.concordat.engine.internal.epoch.EpochMessage.FetchEntries;
 import io.concordat.engine.internal.epoch.EpochMessage.Known;
+import io.concordat.engine.internal.epoch.EpochMessage.LaterOffer;
 import io.concordat.engine.internal.epoch.EpochMessage.Offers;
 import io.concordat.engine.internal.epoch.EpochMessage.ProvedEntry;
 import io.concordat.engine.internal.log.EpochRecords;
@@ -38,6 +39,9 @@ public final class EpochCodec implements Message.Codec {
                     case Entries.KIND -> entries(input, body, payload);
                     case AskOffers.KIND -> new AskOffers();
                     case Offers.KIND -> offers(body);
+                    case LaterOffer.KIND ->
+                        new LaterOffer(
+                                epoch(body), SnapshotId.decode(body), payload.sized(LaterOffer.MOST_PROOF_BYTES));
                     default -> throw new MalformedException("unknown kind " + input.kind());
                 };
         body.end();

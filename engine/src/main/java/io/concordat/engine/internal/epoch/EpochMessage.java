@@ -181,4 +181,41 @@ public sealed interface EpochMessage extends Message {
             return new ByteWriter(512).list(snapshots, SnapshotId::encode).toBytes();
         }
     }
+
+    /**
+     * Follows {@link Offers} if the sender no longer has the base of {@code epoch}: the snapshot that its log marks.
+     * From engine revision 4 on.
+     *
+     * @param proof see {@code ProofRules.snapshotProof}
+     */
+    record LaterOffer(long epoch, SnapshotId snapshot, Bytes proof) implements EpochMessage {
+        static final int KIND = FIRST_KIND + 7;
+
+        static final int MOST_PROOF_BYTES = 64 << 10;
+
+        @Override
+        public int kind() {
+            return KIND;
+        }
+
+        @Override
+        public Lane lane() {
+            return Lane.REPLICATION;
+        }
+
+        @Override
+        public boolean signed() {
+            return true;
+        }
+
+        @Override
+        public Bytes body() {
+            return snapshot.encode(new ByteWriter(160).u64(epoch)).toBytes();
+        }
+
+        @Override
+        public List<Bytes> payload() {
+            return List.of(new ByteWriter(proof.length() + 4).sized(proof).toBytes());
+        }
+    }
 }

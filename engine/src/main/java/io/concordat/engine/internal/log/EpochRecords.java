@@ -126,11 +126,25 @@ public final class EpochRecords {
      * are stored, void entries and the votes of the old protocol are deleted, and the first entry is appended.
      */
     public static List<RecordOp> enter(EpochHistory history, long stored) {
+        List<RecordOp> ops = leave(history, stored);
+        ops.add(RecordOp.Put.of(first(history)));
+        return ops;
+    }
+
+    /** As {@link #enter}, but the log begins after {@code snapshot}, which lies within the newest epoch. */
+    public static List<RecordOp> enterAt(EpochHistory history, long stored, SnapshotMark snapshot) {
+        List<RecordOp> ops = leave(history, stored);
+        long epoch = history.epoch();
+        ops.addAll(deleteUpTo(history.boundary(epoch).index()));
+        ops.add(new LogStart(snapshot.id().position(), history.roster().membership(epoch), epoch, snapshot).toRecord());
+        return ops;
+    }
+
+    private static List<RecordOp> leave(EpochHistory history, long stored) {
         List<RecordOp> ops = new ArrayList<>(epochs(history, stored));
-        LogEntry first = first(history);
-        OF_ENTRIES.forEach(kind -> ops.add(new RecordOp.Delete(kind, first.index(), Long.MAX_VALUE)));
+        long first = history.boundary(history.epoch()).index() + 1;
+        OF_ENTRIES.forEach(kind -> ops.add(new RecordOp.Delete(kind, first, Long.MAX_VALUE)));
         ops.add(new RecordOp.Delete(RecordKind.OWN_MESSAGE, 0, Long.MAX_VALUE));
-        ops.add(RecordOp.Put.of(first));
         return ops;
     }
 

@@ -7,6 +7,7 @@ import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.Watermark.PeerIncarnation;
 import io.concordat.protocol.LogWrite;
+import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.HostRuntime.Clock;
@@ -62,7 +63,13 @@ public final class LogWriter {
     /** One write of one replica; {@code entered} is null unless it begins an epoch. */
     private record Submission(RecordLog log, LogWrite write, Listener listener, @Nullable Entered entered) {}
 
-    private record Entered(EpochHistory history, boolean stateLost) {}
+    /** A log in the newest epoch of {@code history}. It ends with the epoch's first entry, or with a snapshot. */
+    public record Entered(EpochHistory history, LogTail tail, boolean stateLost) {
+        /** It has not voted in this epoch. Its term must not be below that of its log. */
+        public HardState hardState() {
+            return new HardState(tail.term(), 0);
+        }
+    }
 
     private final Loop loop;
     private final Disk disk;
@@ -122,9 +129,9 @@ public final class LogWriter {
      * Submits the write that begins the newest epoch of {@code history}, and resets the hard state. No other write of
      * this log may follow before it is done.
      */
-    public void enter(RecordLog log, EpochHistory history, List<RecordOp> ops, boolean stateLost, Listener listener) {
-        LogWrite write = log.admitEpoch(history, ops, EpochRecords.firstPosition(history));
-        wakeAfter(() -> queue.add(new Submission(log, write, listener, new Entered(history, stateLost))));
+    public void enter(RecordLog log, Entered entered, List<RecordOp> ops, Listener listener) {
+        LogWrite write = log.admitEpoch(entered.history(), ops, entered.hardState(), entered.tail());
+        wakeAfter(() -> queue.add(new Submission(log, write, listener, entered)));
     }
 
     /** Writes what was submitted, deferrable writes included. */
@@ -357,7 +364,8 @@ public final class LogWriter {
                         .entered(
                                 history.epoch(),
                                 history.roster(),
-                                EpochRecords.firstPosition(history),
+                                entered.hardState(),
+                                entered.tail(),
                                 entered.stateLost());
             }
             stale.add(s.log());

@@ -180,10 +180,10 @@ public final class RecordLog {
     }
 
     /** As {@link #admit}, for the write that begins an epoch. Entries are read under the new history from now on. */
-    LogWrite admitEpoch(EpochHistory history, List<RecordOp> ops, LogTail first) {
+    LogWrite admitEpoch(EpochHistory history, List<RecordOp> ops, HardState hardState, LogTail tail) {
         setup = setup.in(history);
-        promisedTerm = 0;
-        return new LogWrite(++lastIoSeq, ops, HardState.INITIAL, first);
+        promisedTerm = hardState.term();
+        return new LogWrite(++lastIoSeq, ops, hardState, tail);
     }
 
     /** The number of the next write; it continues over epochs. On the replica's loop. */

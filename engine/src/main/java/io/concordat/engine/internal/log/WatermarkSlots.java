@@ -133,9 +133,9 @@ final class WatermarkSlots {
     }
 
     /** The log has entered an epoch, in which nothing is promised yet. Peers that have left make room for new ones. */
-    void entered(long next, Roster members, LogTail end, boolean loss) {
+    void entered(long next, Roster members, HardState promised, LogTail end, boolean loss) {
         epoch = next;
-        start(starts, HardState.INITIAL, end, null, false);
+        start(starts, promised, end, null, false);
         stateLost(loss);
         peers.keySet().removeIf(node -> members.member(node).isEmpty());
     }

@@ -2,17 +2,25 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
+import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.SnapshotMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,8 +96,10 @@ final class CatchUpServer {
     void askOffers(int from, Served served) {
         if (admits(from)) {
             parts.node.readLoop().execute(() -> {
-                EpochMessage answer = offers(served);
-                parts.loop.execute(() -> parts.peers.send(from, answer));
+                List<EpochMessage> answers = Stream.concat(
+                                Stream.of(offers(served)), Stream.ofNullable(laterOffer(served.context())))
+                        .toList();
+                parts.loop.execute(() -> answers.forEach(answer -> parts.peers.send(from, answer)));
             });
         }
     }
@@ -145,6 +155,35 @@ final class CatchUpServer {
                 .limit(EpochMessage.Offers.MOST)
                 .map(Manifest::id)
                 .toList());
+    }
+
+    /** Null while the base is here, or if this node cannot prove its snapshot. */
+    private @Nullable EpochMessage laterOffer(ReplicaContext context) {
+        SnapshotStore store = parts.snapshots.store;
+        if (!EntrySnapshot.mayBeLater(context.history())
+                || !context.votes()
+                || store.base(context.boundary()) != null) {
+            return null;
+        }
+        try {
+            RecordKey key = context.setup().protocol().proofs().snapshotProof();
+            for (RecordOp.Put mark : parts.log.records(RecordKind.SNAPSHOT_MARK, 0, 0, 1)) {
+                SnapshotMark marked = LogStart.decode(mark.term(), mark.hash(), mark.payload())
+                        .snapshot();
+                // The log may have entered the next epoch since the question came.
+                if (marked.membership().epoch() == context.history().epoch() && store.manifest(marked.id()) != null) {
+                    return new EpochMessage.LaterOffer(context.history().epoch(), marked.id(), payload(key));
+                }
+            }
+        } catch (StorageException | MalformedException e) {
+            LOG.warn("group {}: the snapshot for another node cannot be read: {}", parts.name, e.getMessage());
+        }
+        return null;
+    }
+
+    private Bytes payload(@Nullable RecordKey key) throws StorageException {
+        List<RecordOp.Put> found = key == null ? List.of() : parts.log.records(key.kind(), key.index(), key.index(), 1);
+        return found.isEmpty() ? Bytes.EMPTY : found.get(0).payload();
     }
 
     /** The index after which learners in contact need the log; {@link Long#MAX_VALUE} if there are none. */

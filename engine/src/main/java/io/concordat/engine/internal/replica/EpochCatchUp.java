@@ -2,16 +2,24 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
 import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.epoch.BaseFetch;
 import io.concordat.engine.internal.epoch.EpochLinks;
 import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.epoch.LaterOffers;
 import io.concordat.engine.internal.epoch.TailFetch;
 import io.concordat.engine.internal.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
+import io.concordat.error.StartRefused;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.Message;
+import io.concordat.protocol.ProofRules.ProofContext;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime;
 import java.util.Comparator;
 import java.util.List;
@@ -94,7 +102,8 @@ final class EpochCatchUp {
                 Configuration newest = Objects.requireNonNull(known.configuration());
                 return ReplicaStart.store(parts.node.epochs().setup(newest), parts.id);
             });
-            base = new BaseFetch(known, links, fetching, parts.snapshots.store, mark -> {
+            LaterOffers later = new LaterOffers(known, (snapshot, proof) -> proved(known, snapshot, proof));
+            base = new BaseFetch(later, links, fetching, parts.snapshots.store, mark -> {
                 if (goal != null && goal.epoch() == known.epoch()) {
                     abandon();
                     entry.enter(known, mark);
@@ -103,6 +112,18 @@ final class EpochCatchUp {
         }
         base.tick();
         parts.conditions.raise(Condition.JOINING, "the cluster is in epoch " + known.epoch() + "; " + base.progress());
+    }
+
+    private List<RecordOp.Put> proved(EpochHistory known, SnapshotId snapshot, Bytes proof) throws MalformedException {
+        try {
+            HostSetup setup = parts.node.epochs().setup(Objects.requireNonNull(known.configuration()));
+            ProofContext keys = new ProofContext(
+                    known.context(known.epoch()), setup.genesis(), parts.node.verifier(), setup.limits());
+            return setup.protocol().proofs().beginAfter(keys, snapshot, proof);
+        } catch (StartRefused e) {
+            parts.fail("it cannot run epoch " + known.epoch() + ": " + e.getMessage());
+            throw new MalformedException("the proof cannot be checked here", e);
+        }
     }
 
     private void abandon() {
@@ -125,6 +146,8 @@ final class EpochCatchUp {
             }
         } else if (message instanceof EpochMessage.Offers offers && base != null) {
             base.received(from, offers);
+        } else if (message instanceof EpochMessage.LaterOffer offer && base != null) {
+            base.received(from, offer);
         } else if (message instanceof EpochMessage.Offers && tail != null) {
             tail.unavailable(from, now);
         } else if (message instanceof SnapshotMessage piece && base != null) {

@@ -4,12 +4,12 @@ import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Handover;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
-import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
@@ -60,9 +60,24 @@ final class EpochEntry {
      * Where the state at the beginning of the epoch comes from.
      *
      * @param tail entries that complete what the replica has executed
-     * @param base fetched from others, in place of the replica's state
+     * @param fetched from others, in place of the replica's state
      */
-    private record Source(List<LogEntry> tail, @Nullable SnapshotMark base) {}
+    private record Source(List<LogEntry> tail, @Nullable EntrySnapshot fetched) {
+        @Nullable
+        SnapshotMark mark() {
+            return fetched == null ? null : fetched.mark();
+        }
+
+        /** Null unless the log begins within the epoch, so that it does not hold the epoch's first entry. */
+        @Nullable
+        EntrySnapshot later(EpochHistory next) {
+            return fetched != null
+                            && fetched.mark().index()
+                                    > next.boundary(next.epoch()).index()
+                    ? fetched
+                    : null;
+        }
+    }
 
     EpochEntry(GroupParts parts, CurrentReplica current, OpenedGroup opened, Owner owner) {
         this.parts = parts;
@@ -103,8 +118,8 @@ final class EpochEntry {
         begin(next, new Source(tail, null));
     }
 
-    void enter(EpochHistory next, SnapshotMark base) {
-        begin(next, new Source(List.of(), base));
+    void enter(EpochHistory next, EntrySnapshot fetched) {
+        begin(next, new Source(List.of(), fetched));
     }
 
     private void begin(EpochHistory next, Source source) {
@@ -127,7 +142,7 @@ final class EpochEntry {
         old.leave(
                 next.epoch(),
                 source.tail(),
-                source.base() == null,
+                source.fetched() == null,
                 state -> owner.post(() -> write(next, source, setup, state)));
     }
 
@@ -142,14 +157,13 @@ final class EpochEntry {
                 handover.index());
         stateLost &= !lossEndsIn(next);
 
-        SnapshotMark marked = source.base() == null ? unmarkedBase() : source.base();
-        List<RecordOp> ops = new ArrayList<>();
-        source.tail().forEach(entry -> ops.add(RecordOp.Put.of(entry)));
-        if (marked != null) {
-            ops.addAll(EpochRecords.beginAfter(marked, next.epochAt(marked.index() + 1)));
-        }
-        ops.addAll(EpochRecords.enter(next, entered == null ? 0 : entered.epoch()));
-        parts.node.writer().enter(parts.log, next, ops, stateLost, new LogWriter.Listener() {
+        SnapshotMark marked = source.fetched() == null ? unmarkedBase() : source.mark();
+        EntrySnapshot later = source.later(next);
+        LogTail end = later == null
+                ? EpochRecords.firstPosition(next)
+                : later.mark().id().position();
+        LogWriter.Entered begun = new LogWriter.Entered(next, end, stateLost);
+        parts.node.writer().enter(parts.log, begun, records(next, source, marked), new LogWriter.Listener() {
             @Override
             public void written(long ioSeq) {
                 parts.peers.durable(ioSeq);
@@ -158,7 +172,7 @@ final class EpochEntry {
                         parts.snapshots.marks.marked(ioSeq, marked.index());
                         parts.snapshots.prune(marked.index(), ioSeq, next);
                     }
-                    start(next, source, setup, state);
+                    start(begun, source, setup, state);
                 });
             }
 
@@ -169,6 +183,23 @@ final class EpochEntry {
         });
     }
 
+    private List<RecordOp> records(EpochHistory next, Source source, @Nullable SnapshotMark marked) {
+        long stored = entered == null ? 0 : entered.epoch();
+        List<RecordOp> ops = new ArrayList<>();
+        EntrySnapshot later = source.later(next);
+        if (later != null) {
+            ops.addAll(EpochRecords.enterAt(next, stored, later.mark()));
+            ops.addAll(later.proof());
+            return ops;
+        }
+        source.tail().forEach(entry -> ops.add(RecordOp.Put.of(entry)));
+        if (marked != null) {
+            ops.addAll(EpochRecords.beginAfter(marked, next.epochAt(marked.index() + 1)));
+        }
+        ops.addAll(EpochRecords.enter(next, stored));
+        return ops;
+    }
+
     /** The base of the ending epoch if the log still begins before it: frequent changes must not let the log grow. */
     private @Nullable SnapshotMark unmarkedBase() {
         Replica old = current.get();
@@ -177,25 +208,29 @@ final class EpochEntry {
         return base == null ? null : base.mark();
     }
 
-    private void start(EpochHistory next, Source source, HostSetup setup, @Nullable EndedState state) {
+    private void start(LogWriter.Entered begun, Source source, HostSetup setup, @Nullable EndedState state) {
+        EpochHistory next = begun.history();
         LOG.info("group {}: enters {}", parts.name, next.configuration());
-        LogTail boundary = next.boundary(next.epoch());
-        LogEntry first = EpochRecords.first(next);
+        SnapshotMark mark = source.mark();
+        EntrySnapshot later = source.later(next);
+        LogTail end = begun.tail();
         OpenedLog log = new OpenedLog(
                 parts.log,
-                HardState.INITIAL,
+                begun.hardState(),
                 stateLost ? new Recovery.StateLoss("it was lost in an earlier epoch") : new Recovery.Intact(),
-                EpochRecords.firstPosition(next),
-                boundary,
-                source.base(),
-                List.of(new TermRun(first.index(), 0)),
-                List.of(new ConfigurationAt(first.index(), next.roster().membership(next.epoch()))),
-                first.batch().proposedNanos(),
+                end,
+                later == null ? next.boundary(next.epoch()) : end,
+                mark,
+                later == null ? List.of(new TermRun(end.index(), 0)) : List.of(),
+                List.of(new ConfigurationAt(end.index(), next.roster().membership(next.epoch()))),
+                later == null
+                        ? EpochRecords.first(next).batch().proposedNanos()
+                        : later.mark().clusterNanos(),
                 parts.log.starts().boot());
-        LoadedSnapshot restored = source.base() == null
-                ? null
-                : LoadedSnapshot.load(parts.snapshots.store, source.base().id());
-        ReplicaStart start = new ReplicaStart(setup, next, log, restored, state, List.of(), firstLeader(next));
+        LoadedSnapshot restored = mark == null ? null : LoadedSnapshot.load(parts.snapshots.store, mark.id());
+        List<RecordOp.Put> own = later == null ? List.of() : later.proof();
+        ReplicaStart start =
+                new ReplicaStart(setup, next, log, restored, state, own, later == null ? firstLeader(next) : 0);
         entered = next;
         busy = false;
         owner.start(start, state != null);

@@ -4,6 +4,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Settings;
 import io.concordat.engine.disk.KeyValueStore;
+import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotServer;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
@@ -82,7 +83,8 @@ final class KeptSnapshots {
         pool.execute(() -> {
             server.closeIdleStreams();
             Manifest base = store.base(history.boundary(history.epoch()));
-            if (base != null) {
+            // Members that have missed the handover may need it.
+            if (base != null && !EntrySnapshot.mayBeLater(history)) {
                 pinned.add(base.id());
             }
             try {

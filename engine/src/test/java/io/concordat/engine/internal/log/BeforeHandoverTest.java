@@ -90,7 +90,12 @@ class BeforeHandoverTest {
     void readyDoesNotCoverALogThatHasLostItsHandover() throws Exception {
         RecordLog log = start(11).log();
         EpochHistory next = handoverWith(ready(log, 0));
-        new LogWriter(loop, disk, loop).enter(log, next, List.of(), true, MUST_SUCCEED);
+        new LogWriter(loop, disk, loop)
+                .enter(
+                        log,
+                        new LogWriter.Entered(next, EpochRecords.firstPosition(next), true),
+                        List.of(),
+                        MUST_SUCCEED);
         loop.runAll();
 
         assertThat(start(22).log().lossEndsIn(next, 0)).isFalse();
@@ -144,7 +149,12 @@ class BeforeHandoverTest {
     }
 
     private void enter(RecordLog log, EpochHistory next) {
-        new LogWriter(loop, disk, loop).enter(log, next, EpochRecords.enter(next, 0), false, MUST_SUCCEED);
+        new LogWriter(loop, disk, loop)
+                .enter(
+                        log,
+                        new LogWriter.Entered(next, EpochRecords.firstPosition(next), false),
+                        EpochRecords.enter(next, 0),
+                        MUST_SUCCEED);
         loop.runAll();
     }
 

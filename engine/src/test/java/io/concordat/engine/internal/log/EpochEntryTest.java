@@ -64,7 +64,12 @@ class EpochEntryTest {
     private void enter(RecordLog log, boolean stateLost) throws MalformedException {
         EpochHistory next = TestEpochs.ended(
                 origin, TestEpochs.position(chain.get(3)), raft.next().withProtocol("pbft"));
-        new LogWriter(loop, disk, loop).enter(log, next, EpochRecords.enter(next, 0), stateLost, MUST_SUCCEED);
+        new LogWriter(loop, disk, loop)
+                .enter(
+                        log,
+                        new LogWriter.Entered(next, EpochRecords.firstPosition(next), stateLost),
+                        EpochRecords.enter(next, 0),
+                        MUST_SUCCEED);
         loop.runAll();
     }
 

@@ -167,7 +167,7 @@ public final class SimulatedDisk {
         return slots.computeIfAbsent(group, g -> new SlotContents(++lastFileId));
     }
 
-    InMemoryFolder folder(int group) {
+    public InMemoryFolder folder(int group) {
         return folders.computeIfAbsent(group, g -> new InMemoryFolder());
     }
 
