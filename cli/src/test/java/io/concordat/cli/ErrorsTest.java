@@ -132,7 +132,7 @@ class ErrorsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "finishConnect(..) failed with error(-111): Connection refused: /10.0.0.1:7|Connection refused: 10.0.0.1:7",
+                "finishConnect(..) failed with error(-111): Refused: /10.0.0.1:7|Refused: 10.0.0.1:7",
                 "bind(..) failed: Address already in use|Address already in use",
                 "java.io.IOException: No space left on device|No space left on device",
                 "cannot open: /var/lib/c|cannot open: /var/lib/c",

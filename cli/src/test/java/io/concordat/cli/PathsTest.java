@@ -46,7 +46,8 @@ class PathsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"backup PATH", "counter add x --receipt PATH", "evidence export PATH"})
+    @ValueSource(
+            strings = {"backup PATH", "counter add x --receipt PATH", "evidence export PATH", "config export PATH"})
     void anOutputMustBeAPlaceForAFile(String command) {
         Ran.json(
                         "init",

@@ -3,10 +3,13 @@ package io.concordat.client;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.runtime.HostRuntime.Clock;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Why nodes could not be reached lately, so that a timeout can name its cause. Confined to the client's loop. */
@@ -105,11 +108,28 @@ final class ConnectionErrors {
     }
 
     String withAdvice(String message) {
+        if (allRefusedWith(ErrorCode.WRONG_CLUSTER)) {
+            return Advice.with(
+                    message,
+                    "Use the directory of the cluster that runs at these addresses;"
+                            + " after a restore or a recovery it has a new cluster.toml.");
+        }
+        if (allRefusedWith(ErrorCode.WRONG_CONFIGURATION) || allRefusedWith(ErrorCode.WRONG_VERSION)) {
+            return message; // these are the members, and they have said what differs
+        }
         return known != null && allFailed() && !busy()
                 ? message + "; if all these members have been replaced, copy the file epochs of a present one to the"
                         + " directory of cluster.toml; if they run at other addresses, list those in"
                         + " addresses.toml there"
                 : message;
+    }
+
+    private boolean allRefusedWith(ErrorCode code) {
+        Set<ErrorCode> answers = recent().values().stream()
+                .map(Failure::code)
+                .filter(each -> each != ErrorCode.CONNECTION_LOST)
+                .collect(Collectors.toSet());
+        return answers.equals(Set.of(code));
     }
 
     private SortedMap<Integer, Failure> recent() {

@@ -121,8 +121,8 @@ public enum ErrorCode {
             false,
             8,
             "The configurations of two nodes differ, a node cannot run a change, or another change came first.",
-            "The message names the cause. All nodes need the same cluster.toml; `concordat config set` changes a running"
-                    + " cluster."),
+            "The message names the cause. All nodes need the same cluster.toml; `concordat config set`"
+                    + " changes a running cluster."),
     WRONG_VERSION(
             Outcome.REFUSED,
             false,

@@ -2,13 +2,11 @@ package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,8 +39,8 @@ final class TomlFile {
     }
 
     static String content(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(LARGEST + 1);
+        try (InputFile in = InputFile.open(file)) {
+            byte[] bytes = in.first(LARGEST + 1).toArray();
             if (bytes.length > LARGEST) {
                 throw tooLarge(file.toString());
             }

@@ -370,8 +370,8 @@ public final class ConcordatAdmin implements AutoCloseable {
     /**
      * Writes a snapshot of every group to {@code file}, with all commands that were answered before the call. The
      * cluster keeps serving. Under PBFT, f+1 voters must have written the same snapshot. An earlier backup in {@code
-     * file} is replaced atomically; any other file is refused. Links are followed, and a pipe or device is written as it
-     * is. The timeout applies to each step, not to the transfer.
+     * file} is replaced atomically; any other file is refused. Links are followed, and a pipe or device is written as
+     * it is. The timeout applies to each step, not to the transfer.
      */
     public Backup backup(Path file) throws IOException {
         try {

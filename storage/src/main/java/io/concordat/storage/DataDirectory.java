@@ -3,6 +3,7 @@ package io.concordat.storage;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,11 +114,16 @@ public final class DataDirectory implements AutoCloseable {
         if (!found.cluster().equals(cluster)) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
-                    path + " belongs to cluster " + found.cluster().toHex() + ", not " + cluster.toHex());
+                    Advice.with(
+                            path + " belongs to cluster " + found.cluster().toHex() + ", not " + cluster.toHex(),
+                            "Check which volume is mounted there, and the node's cluster.toml."));
         }
         if (found.node() != node) {
             throw new StorageException(
-                    ErrorCode.WRONG_IDENTITY, path + " belongs to node " + found.node() + ", not to node " + node);
+                    ErrorCode.WRONG_IDENTITY,
+                    Advice.with(
+                            path + " belongs to node " + found.node() + ", not to node " + node,
+                            "Check which volume is mounted there, and the node's node.toml."));
         }
         return found;
     }

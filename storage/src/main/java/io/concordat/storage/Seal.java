@@ -3,6 +3,7 @@ package io.concordat.storage;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -64,7 +65,11 @@ final class Seal {
         if (mismatch != null) {
             throw new StorageException(
                     ErrorCode.STORAGE_FAILED,
-                    directory.resolve(mismatch.file()) + " at offset " + mismatch.offset() + ": " + mismatch.what());
+                    Advice.with(
+                            directory.resolve(mismatch.file()) + " at offset " + mismatch.offset() + ": "
+                                    + mismatch.what(),
+                            "Check the disk. If the other nodes have a quorum,"
+                                    + " move data/ away: the node recovers from them."));
         }
     }
 

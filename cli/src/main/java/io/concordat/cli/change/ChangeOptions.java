@@ -3,7 +3,11 @@ package io.concordat.cli.change;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.cli.ClientOptions;
+import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.client.ClientException;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.remote.ConcordatAdmin;
@@ -55,6 +59,12 @@ public final class ChangeOptions {
                 key().warnIfLeftAlone(before, now);
             }
             return result;
+        } catch (ClientException e) {
+            if (e.code() == ErrorCode.NOT_READY
+                    && Advice.in(String.valueOf(e.getMessage())).isEmpty()) {
+                throw CommandFailed.of(e).next("`concordat member ls` shows which members are down or behind.");
+            }
+            throw e;
         }
     }
 

@@ -6,12 +6,15 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
+import io.concordat.cli.internal.PathArguments;
 import io.concordat.client.ClusterChanges;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.NodeFile;
+import io.concordat.files.OutputFile;
+import io.concordat.files.PathTarget;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
 import io.concordat.remote.ClusterConnection;
@@ -20,7 +23,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -222,20 +224,25 @@ public final class ConfigCommand {
             description = "Write the voters, keys and settings in force as a cluster.toml for clients of release"
                     + " 0.1, which do not follow changes. Nodes and newer clients keep the original file.")
     void export(
-            @Parameters(paramLabel = "FILE", description = "A new file.") Path file,
+            @Parameters(
+                            paramLabel = "FILE",
+                            converter = PathArguments.Destination.class,
+                            description = "A new file; - for stdout.")
+                    Path file,
             @Mixin ClientOptions target,
             @Mixin Output output)
             throws IOException {
-        if (Files.exists(file)) {
+        if (PathTarget.of(file).kind() == PathTarget.Kind.FILE) {
             throw CommandFailed.usage(file + " exists; nothing was written", "a new file");
         }
-        try (ClusterConnection connection = target.ofFirstGroup().connect()) {
+        try (OutputFile out = output.open(file);
+                ClusterConnection connection = target.ofFirstGroup().connect()) {
             Configuration now = ClientOptions.awaitRead(
                     ClusterChanges.through(connection.client()).configuration(target.timeout()), target.timeout());
             ClusterFile present = now.epoch() == 0
                     ? connection.cluster()
                     : connection.cluster().at(now);
-            Files.writeString(file, present.write(), StandardOpenOption.CREATE_NEW);
+            out.finish(present.write());
             output.result(
                     Json.object("file", file.toString(), "epoch", now.epoch()),
                     "wrote epoch " + now.epoch() + " to " + file);

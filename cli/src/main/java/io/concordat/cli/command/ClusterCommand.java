@@ -91,7 +91,8 @@ public final class ClusterCommand {
                     "up: " + nodes + " nodes, started " + started);
             return 0;
         } catch (TimeoutException e) {
-            throw new CommandFailed(ErrorCode.NOT_READY, String.valueOf(e.getMessage()), "every node ready in 30 s");
+            throw new CommandFailed(ErrorCode.NOT_READY, String.valueOf(e.getMessage()), "every node ready in 30 s")
+                    .next("`concordat cluster logs` shows the logs of the nodes.");
         }
     }
 
@@ -142,9 +143,10 @@ public final class ClusterCommand {
                 throw e;
             }
             throw new CommandFailed(
-                    ErrorCode.NOT_READY,
-                    "the nodes run, but group " + group + " does not serve: " + e.getMessage(),
-                    "a leader within 30 s");
+                            ErrorCode.NOT_READY,
+                            "the nodes run, but group " + group + " does not serve: " + e.getMessage(),
+                            "a leader within 30 s")
+                    .next("See `concordat status` and `concordat cluster logs`.");
         }
     }
 
@@ -156,9 +158,11 @@ public final class ClusterCommand {
             } catch (CommandFailed e) {
                 if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
                     throw new CommandFailed(
-                            ErrorCode.WRONG_CONFIGURATION,
-                            "node " + node + " has not joined: " + e.getMessage(),
-                            "equal settings in every cluster.toml");
+                                    ErrorCode.WRONG_CONFIGURATION,
+                                    "node " + node + " has not joined: " + e.getMessage(),
+                                    "equal settings in every cluster.toml")
+                            .next("Use the same cluster.toml on all nodes; `concordat config set`"
+                                    + " changes a running cluster.");
                 }
             }
         }
@@ -194,9 +198,11 @@ public final class ClusterCommand {
         List<Integer> left = processes.nodes().stream().filter(processes::inUse).toList();
         if (!left.isEmpty()) {
             throw new CommandFailed(
-                    ErrorCode.DIRECTORY_IN_USE,
-                    "nodes " + left + " still run: as another user, in a container, or restarted by a supervisor",
-                    "");
+                            ErrorCode.DIRECTORY_IN_USE,
+                            "nodes " + left
+                                    + " still run: as another user, in a container, or restarted by a supervisor",
+                            "")
+                    .next("Stop them where they were started.");
         }
         output.result(Map.of("stopped", stopped), "down: stopped " + stopped);
     }

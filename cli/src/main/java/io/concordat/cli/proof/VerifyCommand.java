@@ -133,7 +133,8 @@ public final class VerifyCommand extends ResultCommand {
                     ? CommandFailed.usage("verify " + home + ": whose signatures count?", "--keys DIR/cluster.toml")
                     : CommandFailed.usage(
                             foreign,
-                            "a file of `backup`, --receipt or `evidence export`, not compressed; or a node's directory");
+                            "a file of `backup`, --receipt or `evidence export`, not compressed;"
+                                    + " or a node's directory");
         }
         List<Map<String, Object>> found = ProofFile.check(file, ProofFile.keys(keys));
         found.forEach(proof -> output.facts(Boolean.TRUE.equals(proof.get("ok")) ? "ok" : "PROVES NOTHING", proof));
@@ -172,6 +173,6 @@ public final class VerifyCommand extends ResultCommand {
                         ErrorCode.VERIFICATION_FAILED,
                         first.file() + " offset " + first.offset() + record + ": " + first.message(),
                         "the bytes that were written")
-                .next("Do not start the node. If the others have a quorum, move data/ away: it recovers from them.");
+                .next("Keep a copy. A node with an empty data/ recovers from the others, if they have a quorum.");
     }
 }

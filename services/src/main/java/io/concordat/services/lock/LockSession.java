@@ -148,7 +148,7 @@ final class LockSession implements ClientSession.Listener {
         if (outcome instanceof Outcome.Refused refused) {
             throw new LockFailedException(ErrorCode.of(refused.code()).orElse(ErrorCode.INTERNAL), refused.message());
         }
-        throw new LockFailedException(unknown, outcome.toString());
+        throw new LockFailedException(unknown, "the outcome is unknown: " + ((Outcome.Unknown) outcome).message());
     }
 
     /** The local time until which no other owner can get a lock whose hold has this deadline. */

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the base of the newest epoch: the snapshot of the state before its first entry. If the voters have removed it,
- * fetches a later snapshot. It tries until it has succeeded or is abandoned. Confined to the group's loop.
+ * Fetches the base of the newest epoch: the snapshot of the state before its first entry. If the voters have removed
+ * it, fetches a later snapshot. It tries until it has succeeded or is abandoned. Confined to the group's loop.
  */
 public final class BaseFetch {
     private static final Logger LOG = LoggerFactory.getLogger(BaseFetch.class);
@@ -48,7 +48,7 @@ public final class BaseFetch {
         this.done = done;
     }
 
-    /** Later snapshots are chosen here, and not when they are offered, so that the fastest voter does not always win. */
+    /** Later snapshots are chosen here, not when they arrive, so that the fastest voter does not always win. */
     public void tick() {
         LaterOffers.Proved offer = fetch == null ? later.take() : null;
         if (offer != null) {
