@@ -23,6 +23,8 @@ public record Condition(String group, String code, String message) {
     public static final String DISK_FULL = "disk-full";
     /** Members have different states at one index. */
     public static final String STATES_DIFFER = "states-differ";
+    /** The state differs from that of a quorum. The member answers no client until it has replaced the state. */
+    public static final String REPAIRING = "repairing";
     /** A call into the state machine does not return. */
     public static final String MACHINE_BLOCKED = "machine-blocked";
     /** Storage, the state machine or an invariant has failed. The node must be closed. */

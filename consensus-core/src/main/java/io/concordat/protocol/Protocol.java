@@ -40,6 +40,17 @@ public interface Protocol {
         return true;
     }
 
+    /**
+     * While {@code avoids}, this replica should not become the leader, because its state differs from that of a quorum.
+     * It votes as usual. Called between steps. The engine also asks a leader to transfer its leadership.
+     */
+    default void avoidLeading(boolean avoids) {}
+
+    /** The newest index at which a quorum has signed another state than this replica had; 0 for none. */
+    default long disprovedIndex() {
+        return 0;
+    }
+
     /** A learner needs the entries after {@code index}. Compaction should keep them, within its bound in bytes. */
     default void keepLogAfter(long index) {}
 

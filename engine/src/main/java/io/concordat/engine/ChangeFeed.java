@@ -43,6 +43,7 @@ public final class ChangeFeed {
 
     private final KeptChanges kept = new KeptChanges();
     private final List<Subscription> subscriptions = new ArrayList<>();
+    private boolean suspended;
 
     /** A feed whose changes take about {@code mostBytes} of the heap. */
     public ChangeFeed(long mostBytes) {
@@ -67,6 +68,22 @@ public final class ChangeFeed {
             memory.free += kept.bytes();
             kept.restart(index);
             subscriptions.forEach(Subscription::wake);
+        }
+    }
+
+    /** The state differs from that of a quorum: listeners get nothing until {@link #resume}. */
+    public void suspend() {
+        synchronized (memory) {
+            suspended = true;
+        }
+    }
+
+    /** The state at {@code index} is right again. Every listener gets a gap, because it may have had wrong changes. */
+    public void resume(long index) {
+        synchronized (memory) {
+            suspended = false;
+            subscriptions.forEach(each -> each.delivered = Math.min(each.delivered, index - 1));
+            restarted(index);
         }
     }
 
@@ -193,7 +210,7 @@ public final class ChangeFeed {
         }
 
         private boolean behind() {
-            return !closed && delivered < kept.newest();
+            return !closed && !suspended && delivered < kept.newest();
         }
 
         private void deliver() {

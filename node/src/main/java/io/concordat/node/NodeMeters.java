@@ -75,6 +75,7 @@ final class NodeMeters {
             Condition.JOINING,
             Condition.DISK_FULL,
             Condition.STATES_DIFFER,
+            Condition.REPAIRING,
             Condition.MACHINE_BLOCKED,
             Condition.REMOVED,
             Condition.FAILED);

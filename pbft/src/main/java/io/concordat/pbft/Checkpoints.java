@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects CHECKPOINTs until those of a quorum prove the state at an index. Only with the proof (P48), records are
- * deleted, and only those up to its index (P49). A replica whose own state differs from a proved one stops (P50).
+ * deleted, and only those up to its index (P49). A replica whose own state differs from a proved one reports
+ * that, so that the engine replaces the state (P50).
  */
 final class Checkpoints {
     /** A replica that is far ahead can send proofs instead of its own CHECKPOINTs. */
@@ -30,6 +31,7 @@ final class Checkpoints {
     private final TreeMap<Long, Hash> ownRoots = new TreeMap<>();
     private final TreeMap<Long, CheckpointCertificate> proved = new TreeMap<>();
     private @Nullable CheckpointCertificate stable;
+    private long disprovedIndex;
     /** The newest proof, if this replica has not compared it with its own state yet. */
     private @Nullable CheckpointCertificate ahead;
 
@@ -79,8 +81,8 @@ final class Checkpoints {
             return;
         }
         ownRoots.put(index, root);
-        if (!core.view.silent()) {
-            Hash digest = CheckpointCertificate.digest(index, chain, root, bytes);
+        Hash digest = CheckpointCertificate.digest(index, chain, root, bytes);
+        if (!core.view.silent() && !core.guard.signedOtherCheckpoint(index, digest)) {
             Checkpoint own = new Checkpoint(core.sign(Phase.CHECKPOINT, 0, index, digest), chain, root, bytes);
             core.out.write(PbftRecords.checkpoint(own));
             core.out.sendAfterSync(own);
@@ -171,7 +173,7 @@ final class Checkpoints {
         adopt(certificate);
     }
 
-    /** Makes a proved checkpoint stable once this replica has executed up to it and has the same state. */
+    /** Makes a proved checkpoint stable once this replica has executed up to it and has compared its state. */
     void settle() {
         CheckpointCertificate next = ahead;
         if (next == null || execution.executed() < next.index()) {
@@ -179,16 +181,29 @@ final class Checkpoints {
         }
         Hash chain = execution.chainAt(next.index());
         Hash root = ownRoots.get(next.index());
-        if ((chain != null && !chain.equals(next.chain())) || (root != null && !root.equals(next.root()))) {
-            core.out.add(new Effect.Fatal("the state at " + next.index() + " differs from what a quorum has signed"));
+        if (chain != null && !chain.equals(next.chain())) {
+            core.out.add(new Effect.Fatal("the log up to " + next.index() + " differs from what a quorum has signed"));
             return;
         }
         if (root == null) {
             // The own root is compared before anything is deleted. The state machine has not reported it yet.
             return;
         }
+        if (!root.equals(next.root())) {
+            // The log is the proved one, so this replica can go on voting.
+            disproved(next.index());
+        }
         ahead = null;
         adopt(next);
+    }
+
+    /** The own state at {@code index} was not the one that a quorum has signed. */
+    void disproved(long index) {
+        disprovedIndex = Math.max(disprovedIndex, index);
+    }
+
+    long disprovedIndex() {
+        return disprovedIndex;
     }
 
     private void adopt(CheckpointCertificate next) {

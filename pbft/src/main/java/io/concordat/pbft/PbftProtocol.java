@@ -212,6 +212,16 @@ public final class PbftProtocol implements Protocol {
     }
 
     @Override
+    public void avoidLeading(boolean avoids) {
+        changer.avoidLeading(avoids);
+    }
+
+    @Override
+    public long disprovedIndex() {
+        return checkpoints.disprovedIndex();
+    }
+
+    @Override
     public void keepLogAfter(long index) {
         keptAfter = index;
     }

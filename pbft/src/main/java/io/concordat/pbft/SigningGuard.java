@@ -51,6 +51,12 @@ final class SigningGuard {
         return statement;
     }
 
+    /** Whether another digest was signed for this checkpoint, by an incarnation that had another state. */
+    boolean signedOtherCheckpoint(long index, Hash digest) {
+        Statement before = signed.get(statementKey(Phase.CHECKPOINT, 0, index));
+        return before != null && !before.digest().equals(digest);
+    }
+
     /** {@code statement} is signed, now or by an earlier incarnation. */
     void signed(Statement statement) {
         signed.put(statementKey(statement.phase(), statement.view(), statement.index()), statement);

@@ -269,10 +269,8 @@ final class StateTransfer {
                 return 0;
             }
             waiting = null;
-            String error = Certificates.validate(known, mark.id(), core.quorums);
-            if (error != null) {
-                core.out.add(new Effect.Fatal(
-                        "the snapshot at " + mark.index() + " differs from what a quorum has signed: " + error));
+            if (Certificates.validate(known, mark.id(), core.quorums) != null) {
+                checkpoints.disproved(mark.index());
                 return 0;
             }
             retention.marked(mark, appended);

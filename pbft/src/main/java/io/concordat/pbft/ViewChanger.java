@@ -41,6 +41,7 @@ final class ViewChanger {
     private @Nullable NewView begun;
     private int failed;
     private boolean tooSlow;
+    private boolean avoidsLeading;
     private long dueSince = Long.MAX_VALUE;
     private long suspectAt = Long.MAX_VALUE;
 
@@ -118,6 +119,11 @@ final class ViewChanger {
         return suspectAt == Long.MAX_VALUE && suspicion(Long.MAX_VALUE) == null;
     }
 
+    /** A primary then leaves its view, and the backups follow it without a timeout. */
+    void avoidLeading(boolean avoids) {
+        avoidsLeading = avoids;
+    }
+
     void unsuspect() {
         suspectAt = Long.MAX_VALUE;
     }
@@ -182,6 +188,8 @@ final class ViewChanger {
         String primary = "its primary, node " + core.view.primary() + ", ";
         if (core.view.retired()) {
             return primary + "has handed over or restarted";
+        } else if (avoidsLeading && core.view.primary() == core.self) {
+            return primary + "has another state than a quorum";
         } else if (core.provenByzantine(core.view.primary())) {
             return primary + "is proved Byzantine"; // it may be just fast enough to cause no timeout
         } else if (abandoned()) {

@@ -1,7 +1,6 @@
 package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.batch.Batch;
 import io.concordat.bytes.Hash;
@@ -112,11 +111,14 @@ class CheckpointsTest {
     }
 
     @Test
-    void P50_aMemberWhoseStateIsNotTheOneThatAQuorumHasSignedStops() {
+    void P50_aMemberWhoseStateIsNotTheOneThatAQuorumHasSignedReportsThatAndGoesOnVoting() {
         group.member(4).rotten = true;
-        assertThatThrownBy(() -> group.requests(63))
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("node 4 stops: the state at 64 differs");
+        group.requests(63);
+        assertThat(group.member(4).protocol.disprovedIndex()).isEqualTo(64);
+        assertThat(group.member(3).protocol.disprovedIndex()).isZero();
+        group.requests(400);
+        assertThat(group.member(4).protocol.status().commitIndex())
+                .isEqualTo(group.member(3).protocol.status().commitIndex());
     }
 
     /** The stable checkpoint in the last beat of {@code node}. */

@@ -45,6 +45,7 @@ final class RaftCore {
     private final TreeMap<Integer, Long> incarnations = new TreeMap<>();
     private RoleState role;
     private int leader;
+    private boolean avoidsLeading;
     private long leaderContact;
     private boolean leaderGone;
     private boolean leaderSigned;
@@ -166,8 +167,16 @@ final class RaftCore {
     }
 
     /** Whether this replica could lead: a member with all of its state, whose disk keeps up. */
+    void avoidLeading(boolean avoids) {
+        avoidsLeading = avoids;
+    }
+
     boolean mayCampaign() {
-        return members().contains(self) && recovery.mayCampaign() && !diskStalls() && term() < RaftMessage.MAX_TERM - 1;
+        return !avoidsLeading
+                && members().contains(self)
+                && recovery.mayCampaign()
+                && !diskStalls()
+                && term() < RaftMessage.MAX_TERM - 1;
     }
 
     boolean diskStalls() {

@@ -109,6 +109,11 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public void avoidLeading(boolean avoids) {
+        core.avoidLeading(avoids);
+    }
+
+    @Override
     public void keepLogAfter(long index) {
         core.snapshots.keepLogAfter(index);
     }

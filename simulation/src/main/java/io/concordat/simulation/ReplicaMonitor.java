@@ -558,6 +558,16 @@ final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public void avoidLeading(boolean avoids) {
+            inner.avoidLeading(avoids);
+        }
+
+        @Override
+        public long disprovedIndex() {
+            return inner.disprovedIndex();
+        }
+
+        @Override
         public void keepLogAfter(long index) {
             inner.keepLogAfter(index);
         }

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
+import io.concordat.api.Changes;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.Condition;
@@ -247,10 +248,28 @@ class FaultyMachinesTest {
         CompletableFuture<Outcome> blocked = submit("stuck", "block " + leader);
         await(() -> waiting.get() == 1);
         submit("keyed", "all differ").join().orThrow();
+        List<Long> gaps = new CopyOnWriteArrayList<>();
+        nodes.get(1).listen("own", 0, new Changes.Listener() {
+            @Override
+            public void applied(Changes changes) {}
+
+            @Override
+            public void gap(long index) {
+                gaps.add(index);
+            }
+        });
         submit("own", "differ 2").join().orThrow();
+        await(() -> reporting("own", Condition.REPAIRING).equals(List.of(2)));
+        assertThat(reporting("own", Condition.STATES_DIFFER)).containsExactly(2);
 
         await(() -> reporting("keyed", Condition.STATES_DIFFER).size() == members);
-        await(() -> reporting("own", Condition.STATES_DIFFER).equals(List.of(2)));
+        await(() -> reporting("own", Condition.STATES_DIFFER).isEmpty() && !gaps.isEmpty());
+        assertThat(log.list.toString())
+                .contains("group own: the state was replaced", "is kept aside as aside-manifest-");
+        assertThat(reporting("keyed", Condition.REPAIRING)).isEmpty();
+        assertThat(read("member"))
+                .as("without a quorum of equal states the group goes on")
+                .isNotEmpty();
         await(() -> reporting("stuck", Condition.MACHINE_BLOCKED).equals(List.of(leader)));
         assertThat(reporting("stuck", Condition.STATES_DIFFER)).isEmpty();
         assertThat(nodes).noneMatch(Node::ready);

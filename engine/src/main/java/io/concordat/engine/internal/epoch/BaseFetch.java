@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class BaseFetch {
     private static final Logger LOG = LoggerFactory.getLogger(BaseFetch.class);
 
+    /** In this time voters with different states find that out, and take their offers back. */
+    private static final long SECOND_OFFER_NANOS = 3_000_000_000L;
+
     private final LogTail boundary;
     private final SnapshotOffers offers;
     private final EpochLinks links;
@@ -30,6 +33,7 @@ public final class BaseFetch {
     private final LaterOffers later;
     private final Consumer<EntrySnapshot> done;
     private @Nullable SnapshotFetch fetch;
+    private @Nullable Long offeredAt;
 
     /** {@code done} gets the snapshot when it is verified and durable. */
     public BaseFetch(
@@ -65,7 +69,13 @@ public final class BaseFetch {
         offers.put(node, offered.snapshots());
         SnapshotOffers.Choice choice =
                 fetch == null ? offers.best(id -> id.position().equals(boundary)) : null;
-        if (choice != null) {
+        if (choice == null) {
+            offeredAt = null;
+            return;
+        }
+        long now = context.clock().monotonicNanos();
+        offeredAt = offeredAt == null ? now : offeredAt;
+        if (offers.undisputed(choice, links.connected()) || now - offeredAt > SECOND_OFFER_NANOS) {
             start(choice.id(), choice.sourcesAmong(links.connected()), List.of());
         }
     }

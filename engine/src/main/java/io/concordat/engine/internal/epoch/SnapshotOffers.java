@@ -19,7 +19,7 @@ public final class SnapshotOffers {
     /** A snapshot, and the nodes that have it. */
     public record Choice(SnapshotId id, List<Integer> sources) {
         /** The transfer of a durable store takes long, so nodes whose offers come later must keep it too. */
-        List<Integer> sourcesAmong(Collection<Integer> others) {
+        public List<Integer> sourcesAmong(Collection<Integer> others) {
             return id.leastStoreBytes() == 0
                     ? sources
                     : Stream.concat(sources.stream(), others.stream())
@@ -52,7 +52,8 @@ public final class SnapshotOffers {
                                         offers.getOrDefault(node, List.of()).contains(id))
                                 .toList()))
                 .filter(this::vouched)
-                .max(Comparator.comparingLong(choice -> choice.id().index()))
+                .max(Comparator.comparingLong((Choice choice) -> choice.id().index())
+                        .thenComparingInt(choice -> choice.sources().size()))
                 .orElse(null);
     }
 
@@ -66,6 +67,19 @@ public final class SnapshotOffers {
         boolean base = choice.id().position().equals(history.boundary(history.epoch()));
         return voters(present, choice) >= present.oneCorrect()
                 || (base && voters(before, choice) >= Math.max(before.oneCorrect(), present.oneCorrect()));
+    }
+
+    /**
+     * Whether the voters that have written the base agree on {@code choice}: a quorum of them offers it, or all that are
+     * {@code connected}.
+     */
+    boolean undisputed(Choice choice, Collection<Integer> connected) {
+        Roster before = history.roster(Math.max(0, history.epoch() - 1));
+        return history.roster().byzantine()
+                || voters(before, choice) >= before.quorum()
+                || connected.stream()
+                        .filter(node -> before.voter(node).isPresent())
+                        .allMatch(choice.sources()::contains);
     }
 
     private static long voters(Roster roster, Choice choice) {

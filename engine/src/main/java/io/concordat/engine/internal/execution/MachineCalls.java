@@ -4,6 +4,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +24,22 @@ public final class MachineCalls {
     private long begun;
     private volatile @Nullable Call running;
     private volatile boolean cancelled;
+    private BooleanSupplier unsettled = () -> false;
 
     /** One call; {@code number} tells it from earlier ones. */
     public record Call(long number, String method, Thread thread, boolean mayWrite) {}
 
     public MachineCalls(String group) {
         this.group = group;
+    }
+
+    /** While {@code differs}, the machine is not told that its state is final, so it shows none to readers. */
+    public void settleUnless(BooleanSupplier differs) {
+        unsettled = differs;
+    }
+
+    boolean settles() {
+        return !unsettled.getAsBoolean();
     }
 
     /** Makes a call that must change nothing. */

@@ -163,6 +163,9 @@ public final class UserMachine {
 
     /** As {@link StateMachine#settled}. */
     void settled(long index, long clusterNanos) {
+        if (!calls.settles()) {
+            return;
+        }
         try {
             calls.reading("settled", () -> {
                 machine.settled(index, clusterNanos);

@@ -5,8 +5,9 @@ import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Handover;
-import io.concordat.config.Membership;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.ChangeJudge;
 import io.concordat.engine.internal.execution.EpochEnd;
@@ -19,6 +20,7 @@ import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.replica.PendingBundles.Routes;
 import io.concordat.engine.internal.replica.PendingBundles.SessionKey;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
@@ -26,6 +28,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.Invariant;
@@ -72,6 +75,7 @@ final class Applier {
     final StateHasher hasher;
     final BlockedCallWatch blocking;
     final DivergenceWatch divergence;
+    private final StateStanding standing;
     private final MachineCalls calls;
     private final StructureSamples samples;
     private final SlowQueries slowQueries = new SlowQueries();
@@ -125,17 +129,19 @@ final class Applier {
         this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
         this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
         this.runs = new ExecutedRuns(setup.protocol().proofs().certifies() ? STORED_RUNS : 0);
-        List<Integer> peers = setup.genesis().members().stream()
-                .map(Membership.Member::node)
-                .filter(node -> node != context.self() && context.votes())
-                .toList();
-        this.divergence = new DivergenceWatch(name, peers, context.everyMember(), context.conditions());
+        this.standing = context.parts().standing;
+        this.divergence = new DivergenceWatch(
+                name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
         this.samples =
-                new StructureSamples(clock, hasher, divergence.structure, () -> peers.isEmpty() ? null : freeze());
+                new StructureSamples(clock, hasher, divergence.structure, () -> divergence.alone() ? null : freeze());
         this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(this::stop);
         EndedState carried = start.carried();
-        GroupMachine first = carried == null ? open(start.restored()) : carry(carried);
+        LoadedSnapshot restored = start.restored();
+        long boundary = context.boundary().index();
+        standing.begins(restored == null ? boundary : restored.manifest().index(), boundary);
+        calls.settleUnless(standing::outvoted);
+        GroupMachine first = carried == null ? open(restored) : carry(carried);
         this.machine = first;
         this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
@@ -186,9 +192,7 @@ final class Applier {
                 new ChangeJudge(context.history(), context.parts().node.verifier()));
         if (from != null) {
             snapshots.restored(from.manifest(), opened.changedByOpen());
-            divergence.structure.restored(opened.appliedIndex());
-            divergence.keyed.restored(opened.appliedIndex());
-            divergence.keyed.own(opened.appliedIndex(), opened.fingerprint());
+            divergence.restored(opened.appliedIndex(), opened.fingerprint());
         }
         return opened;
     }
@@ -303,6 +307,66 @@ final class Applier {
         });
     }
 
+    /**
+     * Keeps the state aside, replaces it by the snapshot {@code id}, and executes the log again as far as before. {@code
+     * then} gets that index on this loop, or 0 if nothing was replaced.
+     */
+    void repair(SnapshotId id, LongConsumer then) {
+        onLoop(() -> {
+            RecordLog log = context.opened().log();
+            if (ended || id.index() > applied || log.durable() < applied) {
+                then.accept(0);
+                return;
+            }
+            snapshots.keepAside(machine());
+            machine = null;
+            snapshots.breakOff();
+            samples.replaced();
+            machine = open(LoadedSnapshot.load(context.store(), id));
+            while (machine().appliedIndex() < applied && machine().end() == null) {
+                repeatSome(log);
+            }
+            divergence.restored(machine().appliedIndex(), machine().fingerprint());
+            passed(machine().appliedIndex());
+            listener.applied(applied, machine().nextDeadline(), List.of());
+            then.accept(applied);
+        });
+    }
+
+    private void repeatSome(RecordLog log) {
+        long next = machine().appliedIndex() + 1;
+        try {
+            List<LogEntry> entries = log.read(next, applied, context.limits().batchBytes());
+            Invariant.check(!entries.isEmpty(), "a repair needs the entries %d to %d", next, applied);
+            for (LogEntry entry : entries) {
+                if (machine().end() == null) {
+                    machine().apply(entry, query -> false, result -> {});
+                    snapshots.repeated(entry, machine());
+                }
+            }
+        } catch (StorageException e) {
+            throw new Invariant.Violation("the log cannot be read for a repair: " + e.getMessage());
+        }
+    }
+
+    /**
+     * A quorum has had this state at {@code index} or later, so the replica serves again. {@code then} runs on this loop.
+     *
+     * @param source the snapshot that has replaced the differing state, if one has
+     */
+    void confirmed(long index, @Nullable SnapshotId source, Runnable then) {
+        onLoop(() -> {
+            if (standing.confirmed(index, snapshots.newestOther(source))) {
+                ChangeFeed changes = context.group().changes();
+                if (changes != null) {
+                    changes.resume(applied);
+                }
+                machine().continueChangesOf(null);
+                then.run();
+            }
+        });
+    }
+
     /** Never called while a state is being replaced: both happen on this loop. */
     private GroupMachine machine() {
         GroupMachine here = machine;
@@ -372,7 +436,7 @@ final class Applier {
         onLoopOr(() -> then.accept(null), () -> {
             CachedReply reply = machine().reply(session, number);
             long index = runs.indexOf(session, number);
-            then.accept(reply == null || index == 0 ? null : new Executed(index, reply));
+            then.accept(reply == null || index == 0 || standing.outvoted() ? null : new Executed(index, reply));
         });
     }
 
@@ -398,13 +462,14 @@ final class Applier {
                 counters.commands.add(result.count());
             }
             runs.executed(result, entry.index());
-            if (result.kind() == Bundle.Kind.END) {
+            if (result.kind() == Bundle.Kind.END && !standing.outvoted()) {
                 // Before the events of the batch, which grant the locks of these sessions to others.
                 routes.reportEnded(frames, machine()::hasEnded);
             }
             reply(result, entry.index());
         };
-        Applied done = machine().apply(entry, query -> routes.of(SessionKey.of(query)) != null, deliver);
+        Applied done = machine()
+                .apply(entry, query -> !standing.outvoted() && routes.of(SessionKey.of(query)) != null, deliver);
         counters.batches.increment();
         done.results().forEach(deliver);
         if (sendsEvents()) {
@@ -461,6 +526,9 @@ final class Applier {
     void leave(boolean keepsState, Consumer<@Nullable EndedState> then) {
         onLoop(() -> {
             Invariant.check(ended || !keepsState, "the certified last entry has not ended the epoch here");
+            if (!keepsState && standing.outvoted()) {
+                snapshots.keepAside(machine());
+            }
             EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
             refuseReads();
             freezes.values().forEach(waiting -> waiting.forEach(each -> each.complete(null)));
@@ -474,7 +542,7 @@ final class Applier {
 
     private void reply(BundleResult result, long index) {
         Routes.Route route = routes.of(new SessionKey(result.session(), result.clientKey()));
-        if (route == null) {
+        if (route == null || standing.outvoted()) {
             return;
         }
         for (BundleResult part : result.parts(mostReplyBytes())) {
@@ -494,7 +562,8 @@ final class Applier {
     }
 
     private boolean sendsEvents() {
-        return context.everyMember() || listener.role().role().leads();
+        return !standing.outvoted()
+                && (context.everyMember() || listener.role().role().leads());
     }
 
     private void send(SessionEvents events) {
@@ -506,6 +575,11 @@ final class Applier {
 
     private void answer(PendingReads.Read query) {
         refreshSoon();
+        if (standing.outvoted()) {
+            query.answer(
+                    noAnswer(query, ErrorCode.NOT_LEADER, "the state of this member differs from that of a quorum"));
+            return;
+        }
         if (slowQueries.isRepeated(query)) {
             query.answer(noAnswer(query, ErrorCode.REPLY_DROPPED, "this query was answered before"));
             return;

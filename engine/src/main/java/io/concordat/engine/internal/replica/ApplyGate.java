@@ -15,6 +15,7 @@ final class ApplyGate {
     private final long mostRetained;
     private final long stateLimit;
     private final List<List<LogEntry>> held = new ArrayList<>();
+    private boolean closed;
 
     ApplyGate(ReplicaContext context, Applier applier) {
         this.applier = applier;
@@ -31,7 +32,16 @@ final class ApplyGate {
         releaseIfRoom();
     }
 
+    /** While {@code holds}, only {@link #release} lets entries pass. */
+    void hold(boolean holds) {
+        closed = holds;
+        releaseIfRoom();
+    }
+
     void releaseIfRoom() {
+        if (closed) {
+            return;
+        }
         if (applier.retainedBytes() <= mostRetained + Math.max(0, stateLimit - applier.stateBytes())) {
             release();
         } else {

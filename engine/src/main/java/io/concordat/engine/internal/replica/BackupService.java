@@ -35,6 +35,7 @@ record BackupService(HostedGroups groups) {
     private CompletableFuture<Bytes> snapshots(int number, Bytes session) throws StartRefused {
         GroupHost group = group(number);
         List<StoredSnapshots.Stored> stored = group.parts.snapshots.store.manifests().stream()
+                .filter(each -> group.parts.standing.vouchesFor(each.index()))
                 .limit(StoredSnapshots.MAX_SNAPSHOTS)
                 .map(each ->
                         new StoredSnapshots.Stored(each.id(), each.membership().epoch()))
@@ -52,6 +53,10 @@ record BackupService(HostedGroups groups) {
     }
 
     private CompletableFuture<Bytes> piece(int number, SnapshotId id, int piece) throws StartRefused {
+        if (!group(number).parts.standing.vouchesFor(id.index())) {
+            throw new StartRefused(
+                    ErrorCode.SNAPSHOT_REFUSED, "the state of this member has differed from that of a quorum");
+        }
         Bytes content = group(number).parts.snapshots.server.pieceOfBackup(id, piece);
         if (content == null) {
             throw new StartRefused(ErrorCode.SNAPSHOT_REFUSED, "this piece of the snapshot is gone or damaged here");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,8 +54,9 @@ final class CatchUpServer {
      * What the replica can serve now.
      *
      * @param leader with which it can commit, 0 for none
+     * @param offers whether others may get the snapshot at an index
      */
-    record Served(ReplicaContext context, long executed, long term, int leader) {}
+    record Served(ReplicaContext context, long executed, long term, int leader, LongPredicate offers) {}
 
     CatchUpServer(GroupParts parts) {
         this.parts = parts;
@@ -97,7 +99,7 @@ final class CatchUpServer {
         if (admits(from)) {
             parts.node.readLoop().execute(() -> {
                 List<EpochMessage> answers = Stream.concat(
-                                Stream.of(offers(served)), Stream.ofNullable(laterOffer(served.context())))
+                                Stream.of(offers(served)), Stream.ofNullable(laterOffer(served)))
                         .toList();
                 parts.loop.execute(() -> answers.forEach(answer -> parts.peers.send(from, answer)));
             });
@@ -152,17 +154,19 @@ final class CatchUpServer {
         Stream<Manifest> newest = parts.snapshots.store.manifests().stream()
                 .filter(each -> each.index() > boundary.index() && each.index() <= served.executed());
         return new EpochMessage.Offers(Stream.concat(Stream.ofNullable(parts.snapshots.store.base(boundary)), newest)
+                .filter(each -> served.offers().test(each.index()))
                 .limit(EpochMessage.Offers.MOST)
                 .map(Manifest::id)
                 .toList());
     }
 
     /** Null while the base is here, or if this node cannot prove its snapshot. */
-    private @Nullable EpochMessage laterOffer(ReplicaContext context) {
+    private @Nullable EpochMessage laterOffer(Served served) {
+ReplicaContext context = served.context();
         SnapshotStore store = parts.snapshots.store;
         if (!EntrySnapshot.mayBeLater(context.history())
                 || !context.votes()
-                || store.base(context.boundary()) != null) {
+                || (store.base(context.boundary()) != null && served.offers().test(context.boundary().index()))) {
             return null;
         }
         try {
@@ -171,7 +175,7 @@ final class CatchUpServer {
                 SnapshotMark marked = LogStart.decode(mark.term(), mark.hash(), mark.payload())
                         .snapshot();
                 // The log may have entered the next epoch since the question came.
-                if (marked.membership().epoch() == context.history().epoch() && store.manifest(marked.id()) != null) {
+                if (marked.membership().epoch() == context.history().epoch() && store.manifest(marked.id()) != null && served.offers().test(marked.index())) {
                     return new EpochMessage.LaterOffer(context.history().epoch(), marked.id(), payload(key));
                 }
             }

@@ -1,17 +1,24 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reports that the states of the members differ. It needs no quorum and no new batch: each member sends its newest
  * {@link Fingerprint} to all others in every round.
+ *
+ * <p>A member is <em>outvoted</em> if a quorum of voters has one other state; {@link StateRepair} acts on that. Without
+ * such a quorum the members can only report the difference.
  *
  * <p>Among trusted members, one that sees a difference stays ready only if a majority has its state. Among Byzantine
  * ones, f peers may claim anything, so it takes f+1 differences.
@@ -32,7 +39,13 @@ final class DivergenceWatch {
     final StateComparison keyed;
     final StateComparison structure;
     private final String group;
+    private final List<Integer> others;
+
+    /** The voters other than this member. Only their states count. */
     private final List<Integer> peers;
+
+    private final boolean votes;
+    private final int quorum;
     private final boolean byzantine;
     private final Conditions conditions;
     private long round;
@@ -41,14 +54,61 @@ final class DivergenceWatch {
     private long unconfirmedRounds;
     private long nextError;
     private long nextWarning;
+    private volatile boolean disputed;
 
-    DivergenceWatch(String group, List<Integer> peers, boolean byzantine, Conditions conditions) {
+    DivergenceWatch(String group, int self, Roster roster, boolean byzantine, Conditions conditions) {
         this.group = group;
-        this.peers = peers;
+        this.others = roster.members().stream()
+                .map(ClusterMember::node)
+                .filter(node -> node != self && roster.member(self).isPresent())
+                .toList();
+        this.peers =
+                others.stream().filter(node -> roster.voter(node).isPresent()).toList();
+        this.votes = roster.voter(self).isPresent();
+        this.quorum = roster.quorum();
         this.byzantine = byzantine;
         this.conditions = conditions;
-        this.keyed = new StateComparison(Fingerprint.KEYED_STATE, KEPT_BATCHES, peers);
-        this.structure = new StateComparison(Fingerprint.OWN_STRUCTURE, KEPT_SAMPLES, peers);
+        this.keyed = new StateComparison(Fingerprint.KEYED_STATE, KEPT_BATCHES, others);
+        this.structure = new StateComparison(Fingerprint.OWN_STRUCTURE, KEPT_SAMPLES, others);
+    }
+
+    boolean alone() {
+        return others.isEmpty();
+    }
+
+    /** The voters other than this member. */
+    List<Integer> voters() {
+        return peers;
+    }
+
+    /** Null unless a quorum of voters has one other state. */
+    @Nullable
+    Outvoted outvoted() {
+        Outvoted found = keyed.outvotedBy(peers, quorum);
+        return found == null ? structure.outvotedBy(peers, quorum) : found;
+    }
+
+    /** Whether a quorum, which may include this member, had its state at {@code index} or later. */
+    boolean confirmedFrom(long index) {
+        return keyed.newestIndex() >= index
+                && Stream.of(keyed, structure)
+                        .filter(StateComparison::exists)
+                        .allMatch(part -> (votes ? 1 : 0) + part.agreeingFrom(index, peers) >= quorum);
+    }
+
+    /**
+     * Whether a running voter differs, and no majority has confirmed the state here. A copy of it would then decide
+     * which state has the majority. Under PBFT no single member is believed anyway. Any thread.
+     */
+    boolean disputed() {
+        return disputed;
+    }
+
+    /** The state was replaced by that at {@code index}. */
+    void restored(long index, long fingerprint) {
+        structure.restored(index);
+        keyed.restored(index);
+        keyed.own(index, fingerprint);
     }
 
     /** Any thread. */
@@ -71,26 +131,36 @@ final class DivergenceWatch {
         return keyed.newestIndex() + structure.newestIndex();
     }
 
-    /** Once a second, on the replica's loop. */
-    void round(BiConsumer<Integer, Fingerprint> send) {
+    /** Once a second, on the replica's loop. {@code inRepair}: {@link StateRepair} reports the condition. */
+    void round(BiConsumer<Integer, Fingerprint> send, boolean inRepair) {
         round++;
         long newest = newest();
         int majority = (peers.size() + 1) / 2 + 1;
         SortedMap<Integer, Long> differing = new TreeMap<>();
         boolean confirmed = true;
+        boolean lately = false;
         for (StateComparison part : List.of(structure, keyed)) {
-            peers.forEach(peer -> part.toSend(peer).forEach(own -> send.accept(peer, own)));
             SortedMap<Integer, Long> found = part.differing();
+            found.keySet().retainAll(peers);
+            // An outvoted member must not dispute the state of the few that are left of the quorum.
+            if (!inRepair || found.isEmpty() || found.size() >= quorum) {
+                others.forEach(peer -> part.toSend(peer).forEach(own -> send.accept(peer, own)));
+            }
+            lately |= part.roundFindsDifference(peers);
             differing.putAll(found);
-            confirmed &= found.isEmpty() || 1 + part.agreeingFrom(Collections.max(found.values())) >= majority;
+            confirmed &= found.isEmpty() || 1 + part.agreeingFrom(Collections.max(found.values()), peers) >= majority;
         }
         calmRounds = newest == newestAtRound && differing.isEmpty() ? calmRounds + 1 : 0;
         newestAtRound = newest;
         unconfirmedRounds = confirmed ? 0 : unconfirmedRounds + 1;
+        disputed = !byzantine && lately && !confirmed;
+        if (inRepair) {
+            return;
+        }
         boolean suspect = byzantine
                 ? differing.size() > peers.size() / 3
                 : peers.size() + 1 - differing.size() < majority || unconfirmedRounds > CONFIRMING_ROUNDS;
-        if (suspect) {
+        if (suspect && votes) {
             alarm(describe(differing));
             return;
         }

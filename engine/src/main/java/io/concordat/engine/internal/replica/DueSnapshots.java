@@ -9,21 +9,30 @@ import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.engine.internal.snapshot.SnapshotWriter;
 import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Loop;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes a snapshot where one is due or requested, unless the previous one is still being written. Confined to the
  * applying loop.
  */
 final class DueSnapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(DueSnapshots.class);
     private static final long BASE_AGAIN_NANOS = 1_000_000_000;
 
+    private final SnapshotStore store;
+    private final String group;
     private final SnapshotSchedule schedule;
     private final Loop loop;
     private final long epochBoundary;
@@ -39,6 +48,7 @@ final class DueSnapshots {
     final ViewThread views;
     private LogTail last = LogTail.EMPTY;
     private long requestedAt;
+    private long takenAt;
     /** The newest snapshot lacks writes that {@code open} has made, so another member must not start from it. */
     private boolean outdated;
 
@@ -47,6 +57,8 @@ final class DueSnapshots {
     /** {@code ended} gets the outcome of each snapshot, on any thread. */
     DueSnapshots(ReplicaContext context, Consumer<Event> ended) {
         HostSetup setup = context.setup();
+        this.store = context.store();
+        this.group = context.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
         this.schedule = new SnapshotSchedule(setup.settings(), stride, Pace.NONE);
         this.views = new ViewThread(context, "snapshot");
@@ -159,10 +171,45 @@ final class DueSnapshots {
         }
         ownStructure = frozen.own() != null;
         outdated = false;
+        takenAt = last.index();
+        writer.take(frozen.guardedBy(views.calls()), metadata(machine));
+    }
+
+    private WriteJob.Metadata metadata(GroupMachine machine) {
         Membership known = machine.membership();
-        writer.take(
-                frozen.guardedBy(views.calls()),
-                new WriteJob.Metadata(last.term(), last.hash(), known == null ? genesis : known, schedule.pace()));
+        return new WriteJob.Metadata(last.term(), last.hash(), known == null ? genesis : known, schedule.pace());
+    }
+
+    /** {@code machine} has executed {@code entry} a second time, after a repair. No snapshot is taken on the way. */
+    void repeated(LogEntry entry, GroupMachine machine) {
+        machine.takeOverwrittenBytes();
+        last = new LogTail(entry.term(), entry.index(), entry.hash());
+        schedule.executed(entry, machine.keyed());
+    }
+
+    /** Writes a state that is about to be replaced. Blocks. A full disk must not prevent the repair. */
+    void keepAside(GroupMachine machine) {
+        if (last.index() == 0) {
+            return;
+        }
+        try {
+            SnapshotWriter.writeAside(store, machine.freezeDurably().guardedBy(views.calls()), metadata(machine));
+            LOG.warn(
+                    "group {}: the differing state at index {} is kept aside as {}",
+                    group,
+                    last.index(),
+                    store.asideFile());
+        } catch (IOException | MachineFailure | UncheckedIOException e) {
+            LOG.error("group {}: the differing state cannot be kept aside: {}", group, e.getMessage());
+        }
+    }
+
+    /** The index of the newest snapshot here, written or begun, other than {@code fetched}; 0 for none. */
+    long newestOther(@Nullable SnapshotId fetched) {
+        return store.manifests().stream()
+                .filter(each -> !each.id().equals(fetched))
+                .mapToLong(Manifest::index)
+                .reduce(takenAt, Math::max);
     }
 
     void breakOff() {

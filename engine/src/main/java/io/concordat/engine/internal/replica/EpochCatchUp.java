@@ -66,7 +66,10 @@ final class EpochCatchUp {
         goal = known;
         Replica replica = current.get();
         LogTail boundary = known.boundary(known.epoch());
-        boolean next = replica != null && replica.context.history().epoch() + 1 == known.epoch();
+        // A state that differs must not become the base of the next epoch.
+        boolean next = replica != null
+                && !parts.standing.outvoted()
+                && replica.context.history().epoch() + 1 == known.epoch();
         if (boundary.index() == 0
                 || (next && replica != null && replica.handed().index() >= boundary.index())) {
             abandon();
@@ -86,6 +89,9 @@ final class EpochCatchUp {
                     replica.context.limits().entryCacheBytes() / 2,
                     sources,
                     links);
+        }
+        if (!next) {
+            tail = null;
         }
         if (tail != null) {
             tail.tick(parts.node.now());

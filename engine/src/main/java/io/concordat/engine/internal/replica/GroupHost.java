@@ -210,7 +210,7 @@ public final class GroupHost {
                 ending.received(from, theirs);
             }
         } else if (message instanceof SnapshotMessage.Ask ask) {
-            parts.snapshots.server.asked(from, ask);
+            asked(from, ask, replica);
         } else if (fingerprint != null && fingerprint.part() == Fingerprint.FIRST_RULES) {
             parts.firstPeers.received(from, fingerprint);
         } else if (message instanceof EpochMessage.FetchEntries fetch) {
@@ -222,6 +222,16 @@ public final class GroupHost {
             if (replica != null) {
                 replica.fromEngine(from, epoch, message);
             }
+        }
+    }
+
+    private void asked(int from, SnapshotMessage.Ask ask, @Nullable Replica replica) {
+        if (ask.isForNew()) {
+            current.ifPresent(now -> now.snapshotFor(from));
+        } else if (replica == null ? parts.standing.vouchesFor(ask.index()) : replica.offers(ask.index())) {
+            parts.snapshots.server.asked(from, ask);
+        } else {
+            links.send(from, new SnapshotMessage.Absent(ask.index(), ask.manifest(), ask.number()));
         }
     }
 

@@ -19,6 +19,8 @@ final class GroupParts {
     final PeerTraffic peers;
     final KeptSnapshots snapshots;
     final FirstEpochPeers firstPeers;
+    final StateStanding standing;
+    final RepairPauses repairPauses = new RepairPauses();
 
     /** Called after each change of role, term, leader or readiness. They must not block. */
     final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();
@@ -32,6 +34,7 @@ final class GroupParts {
         this.log = opened.log().log();
         this.loop = node.shared().protocolLoop(id, "group-" + name);
         this.peers = new PeerTraffic(node, opened.known());
+        this.standing = new StateStanding(node, id);
         this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
         this.snapshots =
                 new KeptSnapshots(node, opened, loop, (to, message) -> loop.execute(() -> peers.send(to, message)));

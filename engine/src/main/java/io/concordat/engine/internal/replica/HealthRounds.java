@@ -14,6 +14,7 @@ final class HealthRounds {
     private final GroupParts parts;
     private final Applier applier;
     private final AdminRequests admin;
+    private final OutvotedReplica outvoted;
     private final BiConsumer<Integer, Fingerprint> send;
     private long secondsLedBlocked;
 
@@ -22,11 +23,13 @@ final class HealthRounds {
             GroupParts parts,
             Applier applier,
             AdminRequests admin,
+            OutvotedReplica outvoted,
             BiConsumer<Integer, Fingerprint> send) {
         this.replica = replica;
         this.parts = parts;
         this.applier = applier;
         this.admin = admin;
+        this.outvoted = outvoted;
         this.send = send;
     }
 
@@ -47,7 +50,8 @@ final class HealthRounds {
     }
 
     private void round() {
-        applier.divergence.round(send);
+        outvoted.round();
+        applier.divergence.round(send, parts.standing.outvoted());
         if (!applier.blocking.executionBlocked()) {
             secondsLedBlocked = 0;
         } else if (replica.role().role().leads() && ++secondsLedBlocked > 1 && Long.bitCount(secondsLedBlocked) == 1) {

@@ -17,6 +17,7 @@ import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
+import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
 final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
+    /** For one empty batch to be executed, before a snapshot is taken for another member. */
+    private static final long NEXT_ENTRY_NANOS = 200_000_000;
+
     final ReplicaContext context;
     final Applier applier;
     private final Listener listener;
@@ -63,6 +67,8 @@ final class Replica extends ReplicaLoop {
     private final ApplyGate gate;
     private final Backpressure backpressure;
     private final ReplicaSnapshots snapshots;
+    private final StateRepair repair;
+    private final OutvotedReplica outvoted;
     private final PendingReads reads;
     private final Batcher batcher;
     private final PeerTraffic peers;
@@ -144,6 +150,8 @@ final class Replica extends ReplicaLoop {
         this.traffic = traffic(keys);
         this.snapshots = new ReplicaSnapshots(
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
+        this.repair = new StateRepair(context, this, applier, gate, progress, snapshots);
+        this.outvoted = new OutvotedReplica(context, this, protocol, applier, admin, repair);
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
         this.requests = new ClientRequests(
                 this, context, ticker, new ClientRequests.Handlers(batcher, reads, reporter, proofs, admin));
@@ -231,7 +239,12 @@ final class Replica extends ReplicaLoop {
         applier.start();
         ticker.start();
         new HealthRounds(
-                        this, context.parts(), applier, admin, (to, own) -> peers.send(traffic, to, own.toMessage(), 0))
+                        this,
+                        context.parts(),
+                        applier,
+                        admin,
+                        outvoted,
+                        (to, own) -> peers.send(traffic, to, own.toMessage(), 0))
                 .start();
     }
 
@@ -260,7 +273,7 @@ final class Replica extends ReplicaLoop {
     }
 
     CatchUpServer.Served served() {
-        return new CatchUpServer.Served(context, applier.applied(), role.term(), readiness.leader());
+        return new CatchUpServer.Served(context, applier.applied(), role.term(), readiness.leader(), this::offers);
     }
 
     @Override
@@ -298,6 +311,10 @@ final class Replica extends ReplicaLoop {
 
     @Override
     public void stepLater(Event event) {
+        if (event instanceof Event.SnapshotReady) {
+            post(() -> repair.whenLogMayMove(() -> step(event)));
+            return;
+        }
         post(() -> {
             step(event);
             if (event instanceof Event.SnapshotInstalled) {
@@ -341,10 +358,40 @@ final class Replica extends ReplicaLoop {
             return;
         }
         if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
-            post(() -> piece.accept(sender, snapshots));
-        } else if (message instanceof EpochMessage && ours && !context.votes()) {
+            post(() -> {
+                piece.accept(sender, snapshots);
+                repair.received(sender, piece);
+                if (piece instanceof SnapshotMessage.Absent) {
+                    outvoted.check();
+                }
+            });
+            return;
+        }
+        if (message instanceof EpochMessage.Offers offers && ours) {
+            post(() -> repair.offered(sender, offers));
+        }
+        if (message instanceof EpochMessage && ours && !context.votes()) {
             stepLater(new Event.Received(sender, message));
         }
+    }
+
+    /** Takes a snapshot for the repair of {@code member}. It must be newer than the snapshots of that member. */
+    void snapshotFor(int member) {
+        post(() -> {
+            if (context.votes()
+                    && context.sharesRules(member)
+                    && context.parts().repairPauses.grants(member, clock.monotonicNanos())) {
+                batcher.spreadCommit();
+                loop.schedule(
+                        context.everyMember() ? 0 : NEXT_ENTRY_NANOS,
+                        () -> post(() -> admin.request(new AdminRequest.TakeSnapshot(), outcome -> {})));
+            }
+        });
+    }
+
+    /** Whether other members may get the snapshot at {@code index}. */
+    boolean offers(long index) {
+        return context.parts().standing.vouchesFor(index) && !applier.divergence.disputed();
     }
 
     /** See {@link ClientRequests#ownBundle}. */
@@ -363,6 +410,7 @@ final class Replica extends ReplicaLoop {
         ticker.stop();
         peers.close();
         snapshots.stop();
+        repair.abandon();
         gate.release();
         context.frames().leftFor(epoch);
         requests.leave();

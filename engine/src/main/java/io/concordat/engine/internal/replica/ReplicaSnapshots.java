@@ -22,6 +22,7 @@ import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,6 +122,11 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
             }
         });
         fetch.start();
+    }
+
+    /** A transfer of which the protocol does not hear. The caller passes it the pieces. */
+    SnapshotFetch newFetch(SnapshotId id, List<Integer> sources, Consumer<Event> outcome) {
+        return new SnapshotFetch(fetching, store, id, sources, outcome);
     }
 
     void abandon(Effect.AbandonInstall effect) {

@@ -2,9 +2,13 @@ package io.concordat.engine.internal.replica;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * is ahead looks up its own older value. One that is behind keeps the peer's until it reaches that index. Thread-safe.
  */
 final class StateComparison {
+    /** Of each peer, to find an index that several of them have reported. */
+    private static final int KEPT_REPORTS = 16;
+
+    /** After so many rounds without a comparison, a peer no longer disputes the own state. */
+    private static final int SILENT_ROUNDS = 5;
+
     private final int part;
     /** A ring of the newest own fingerprints; index 0 marks a free place. */
     private final long[] indexes;
@@ -20,8 +30,11 @@ final class StateComparison {
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
     private int newest;
     private long restoredAt;
+    private boolean absent;
 
     private static final class Peer {
+        private final TreeMap<Long, Long> reports = new TreeMap<>();
+        private long silentRounds;
         private @Nullable Fingerprint ahead;
         /** The own value at the newest index that was compared. */
         private @Nullable Fingerprint compared;
@@ -32,6 +45,7 @@ final class StateComparison {
             // A restarted peer passes old indexes again, where the states were still equal.
             if (compared == null || own.index() >= compared.index()) {
                 compared = own;
+                silentRounds = 0;
                 if (own.equals(theirs)) {
                     differsSince = 0;
                 } else if (differsSince == 0) {
@@ -78,6 +92,10 @@ final class StateComparison {
         if (peer == null) {
             return;
         }
+        peer.reports.put(theirs.index(), theirs.value());
+        if (peer.reports.size() > KEPT_REPORTS) {
+            peer.reports.pollFirstEntry();
+        }
         if (theirs.index() > indexes[newest]) {
             // The nearest is kept: a replica that stays behind would never reach the newest.
             if (peer.ahead == null || theirs.index() <= peer.ahead.index()) {
@@ -101,11 +119,15 @@ final class StateComparison {
         return new Fingerprint(part, indexes[place], values[place]);
     }
 
-    /** The newest own value. Own structures are sampled at few indexes, so also one that the peer is sure to have. */
+    /**
+     * The newest own value, and one that the peer is sure to have. That is needed for own structures, which are sampled at
+     * few indexes, and for a peer that differs: it compares the answers of all others at the index that it has sent.
+     */
     synchronized List<Fingerprint> toSend(int to) {
         List<Fingerprint> all = new ArrayList<>(2);
         Peer peer = peers.get(to);
-        Fingerprint common = peer == null || part == Fingerprint.KEYED_STATE ? null : peer.compared;
+        Fingerprint common =
+                peer == null || (part == Fingerprint.KEYED_STATE && peer.differsSince == 0) ? null : peer.compared;
         if (common != null && common.index() < indexes[newest]) {
             all.add(common);
         }
@@ -127,9 +149,55 @@ final class StateComparison {
     }
 
     /** How many peers had the same state at {@code index} or later. */
-    synchronized long agreeingFrom(long index) {
-        return peers.values().stream()
+    synchronized long agreeingFrom(long index, List<Integer> among) {
+        return among(among)
                 .filter(peer -> peer.differsSince == 0 && peer.compared != null && peer.compared.index() >= index)
                 .count();
+    }
+
+    private Stream<Peer> among(List<Integer> nodes) {
+        return nodes.stream().map(peers::get).filter(Objects::nonNull);
+    }
+
+    /** Once a second. Returns whether one of these peers has shown a difference lately. */
+    synchronized boolean roundFindsDifference(List<Integer> among) {
+        peers.values().forEach(peer -> peer.silentRounds++);
+        return among(among).anyMatch(peer -> peer.differsSince > 0 && peer.silentRounds <= SILENT_ROUNDS);
+    }
+
+    /** Null unless {@code quorum} of the {@code voters} differ from this replica and are equal to each other. */
+    synchronized @Nullable Outvoted outvotedBy(List<Integer> voters, int quorum) {
+        SortedMap<Fingerprint, List<Integer>> alike =
+                new TreeMap<>(Comparator.comparingLong(Fingerprint::index).thenComparingLong(Fingerprint::value));
+        SortedMap<Integer, Long> differing = differing();
+        differing.keySet().retainAll(voters);
+        differing.forEach((node, since) -> Objects.requireNonNull(peers.get(node))
+                .reports
+                .tailMap(since)
+                .forEach((index, value) -> alike.computeIfAbsent(
+                                new Fingerprint(part, index, value), same -> new ArrayList<>())
+                        .add(node)));
+        Outvoted found = null;
+        for (Map.Entry<Fingerprint, List<Integer>> each : alike.entrySet()) {
+            List<Integer> nodes = each.getValue();
+            if (nodes.size() >= quorum && each.getKey().index() <= indexes[newest]) {
+                found = new Outvoted(
+                        nodes,
+                        nodes.stream()
+                                .mapToLong(node -> differing.getOrDefault(node, 0L))
+                                .min()
+                                .orElseThrow());
+            }
+        }
+        return found;
+    }
+
+    /** Whether the machine has this part. It is assumed until a sample shows otherwise. */
+    synchronized void exists(boolean exists) {
+        absent = !exists;
+    }
+
+    synchronized boolean exists() {
+        return !absent;
     }
 }

@@ -23,6 +23,10 @@ final class StructureSamples {
     private final Supplier<@Nullable FrozenGroup> state;
     private volatile long costNanos;
     private volatile boolean busy;
+
+    /** How often the state was replaced. */
+    private volatile int replacements;
+
     private long clusterNanos;
     private long periodicAt;
     private long idleAt;
@@ -58,6 +62,12 @@ final class StructureSamples {
         return index == sampledIndex;
     }
 
+    /** A sample of the old state may be under way at the same index. */
+    void replaced() {
+        replacements++;
+        sampledIndex = 0;
+    }
+
     private boolean rested(long since) {
         return !busy && clock.monotonicNanos() - since >= REST * costNanos;
     }
@@ -67,10 +77,12 @@ final class StructureSamples {
         long began = clock.monotonicNanos();
         sampledIndex = index;
         FrozenGroup frozen = state.get();
+        comparison.exists(frozen != null && frozen.own() != null);
+        int replaced = replacements;
         if (frozen != null && frozen.own() != null) {
             busy = true;
             hasher.hash(frozen, FrozenGroup::ownChecksum, checksum -> {
-                if (checksum != null) {
+                if (checksum != null && replaced == replacements) {
                     comparison.own(index, checksum);
                 }
                 // One pause of the process must not end the comparison for hours, so the estimate grows in steps.

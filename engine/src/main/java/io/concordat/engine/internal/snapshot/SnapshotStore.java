@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ public final class SnapshotStore {
     private static final String PENDING = "pending-";
     private static final String PART = ".part";
     private static final String DAMAGED = "damaged-";
+    private static final String ASIDE = "aside-";
 
     private final SnapshotFolder folder;
     private final ChunkFiles files;
@@ -47,6 +49,7 @@ public final class SnapshotStore {
     private volatile Executor importer = Runnable::run;
     private volatile PieceWindow window = new PieceWindow();
     private int drafted; // under this
+    private @Nullable Manifest aside; // under this
     private final AtomicInteger spooled = new AtomicInteger();
 
     private SnapshotStore(SnapshotFolder folder, StoreCheckpoints checkpoints) {
@@ -65,6 +68,9 @@ public final class SnapshotStore {
         SnapshotStore store = new SnapshotStore(folder, checkpoints);
         for (String file : folder.list()) {
             store.files.found(file);
+            if (file.startsWith(ASIDE) && !file.endsWith(PART)) {
+                store.readAside(file);
+            }
             if (file.startsWith(MANIFEST) && !file.endsWith(PART)) {
                 try {
                     store.published.put(file, store.manifest(file));
@@ -75,6 +81,19 @@ public final class SnapshotStore {
         }
         store.published.values().forEach(each -> store.checkpointOf(each).ifPresent(checkpoints::trust));
         return store;
+    }
+
+    private void readAside(String file) throws IOException {
+        try {
+            aside = ManifestFile.decode(file.substring(ASIDE.length()), folder.read(file, ManifestFile.MAX_BYTES));
+        } catch (DamagedSnapshotException e) {
+            LOG.warn("the state that was kept aside is damaged: {}", e.getMessage());
+        }
+    }
+
+    /** The name of the manifest of the state that was last kept aside; null if there is none. */
+    public synchronized @Nullable String asideFile() {
+        return aside == null ? null : ASIDE + aside.file();
     }
 
     public StoreCheckpoints checkpoints() {
@@ -226,7 +245,15 @@ public final class SnapshotStore {
 
     /** Begins to write a snapshot or to fetch one. */
     synchronized Draft draft() {
-        Draft draft = new Draft();
+        return begin(new Draft(false));
+    }
+
+    /** Begins to write a state that is only kept for an operator. It replaces the one that was kept before. */
+    synchronized Draft draftAside() {
+        return begin(new Draft(true));
+    }
+
+    private Draft begin(Draft draft) {
         drafts.add(draft);
         return draft;
     }
@@ -259,7 +286,12 @@ public final class SnapshotStore {
 
         private final Set<String> chunks = new TreeSet<>();
         private @Nullable String pending;
+        private final boolean forAside;
         private volatile String checkpoint = "";
+
+        private Draft(boolean forAside) {
+            this.forAside = forAside;
+        }
 
         /** Keeps the checkpoint of the durable store that belongs to this snapshot. */
         void hold(long index, Summary state) {
@@ -333,11 +365,20 @@ public final class SnapshotStore {
         /** The names of the chunks become durable before the manifest, so a manifest never lacks a chunk. */
         void publish(Manifest manifest) throws IOException {
             folder.syncNames();
-            String file = manifest.file();
+            String file = (forAside ? ASIDE : "") + manifest.file();
             replace(file, ManifestFile.encode(manifest));
+            for (String other : forAside ? folder.list() : List.<String>of()) {
+                if (other.startsWith(ASIDE) && !other.equals(file)) {
+                    folder.delete(other);
+                }
+            }
             folder.syncNames();
             synchronized (SnapshotStore.this) {
-                published.put(file, manifest);
+                if (forAside) {
+                    aside = manifest;
+                } else {
+                    published.put(file, manifest);
+                }
                 drafts.remove(this);
                 if (pending != null) {
                     folder.delete(pending);
@@ -414,8 +455,10 @@ public final class SnapshotStore {
 
     /** Removes the chunks that no snapshot, no transfer and no writer needs, such as those of an interrupted one. */
     public synchronized void sweep() throws IOException {
+        List<Manifest> kept = Stream.concat(published.values().stream(), Stream.ofNullable(aside))
+                .toList();
         Set<String> needed = new TreeSet<>();
-        published.values().forEach(m -> m.chunks().forEach(c -> needed.add(c.file())));
+        kept.forEach(m -> m.chunks().forEach(c -> needed.add(c.file())));
         pending().forEach(m -> m.chunks().forEach(c -> needed.add(c.file())));
         drafts.forEach(d -> needed.addAll(d.chunks));
         files.keepOnly(needed);
@@ -427,7 +470,7 @@ public final class SnapshotStore {
             }
         }
         Set<String> named = new TreeSet<>();
-        published.values().forEach(m -> checkpointOf(m).ifPresent(named::add));
+        kept.forEach(m -> checkpointOf(m).ifPresent(named::add));
         drafts.forEach(d -> named.add(d.checkpoint));
         checkpoints.keepOnly(named);
     }

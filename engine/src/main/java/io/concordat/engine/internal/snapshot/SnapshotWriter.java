@@ -143,7 +143,22 @@ public final class SnapshotWriter {
     /** Writes a snapshot without pauses. Blocks, so it is for a group that does not run. */
     public static Manifest writeNow(SnapshotStore store, FrozenGroup frozen, WriteJob.Metadata metadata)
             throws IOException {
-        WriteJob job = new WriteJob(store.draft(), frozen, metadata);
+        return complete(new WriteJob(store.draft(), frozen, metadata));
+    }
+
+    /** As {@link #writeNow}, for a state that is about to be replaced. No replica ever starts from it. */
+    public static void writeAside(SnapshotStore store, FrozenGroup frozen, WriteJob.Metadata metadata)
+            throws IOException {
+        WriteJob job = new WriteJob(store.draftAside(), frozen, metadata);
+        try {
+            complete(job);
+        } finally {
+            // Also removes the chunks of the state that was kept before.
+            job.discard();
+        }
+    }
+
+    private static Manifest complete(WriteJob job) throws IOException {
         Manifest manifest = job.step();
         while (manifest == null) {
             manifest = job.step();

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Condition;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.Absent;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,11 +25,15 @@ class DivergenceWatchTest {
     private final List<Conditions> conditions = new ArrayList<>();
 
     private void group(int size, boolean byzantine) {
+        Roster roster = new Roster(
+                byzantine ? "pbft" : "raft",
+                IntStream.rangeClosed(1, size)
+                        .mapToObj(node -> new ClusterMember(
+                                node, Hash.of(Bytes.utf8("key " + node)).bytes(), true, "", 0, 0, ""))
+                        .toList());
         IntStream.range(0, size).forEach(self -> {
-            List<Integer> peers =
-                    IntStream.range(0, size).filter(n -> n != self).boxed().toList();
             conditions.add(new Conditions());
-            members.add(new DivergenceWatch("g", peers, byzantine, conditions.get(self)));
+            members.add(new DivergenceWatch("g", self + 1, roster, byzantine, conditions.get(self)));
         });
     }
 
@@ -42,7 +49,8 @@ class DivergenceWatchTest {
     private String after(int rounds) {
         for (int i = 0; i < rounds * members.size(); i++) {
             int from = i % members.size();
-            members.get(from).round((to, own) -> members.get(to).received(from, Fingerprint.in(own.toMessage())));
+            members.get(from)
+                    .round((to, own) -> members.get(to - 1).received(from + 1, Fingerprint.in(own.toMessage())), false);
         }
         return conditions.stream()
                 .map(c -> c.holds(Condition.STATES_DIFFER) ? "!" : ".")
@@ -73,6 +81,68 @@ class DivergenceWatchTest {
         assertThat(after(2)).doesNotContain("!");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "false, aab, ..!",
+        "false, abc, ...",
+        "false, ab-, ...",
+        "false, ab, ..",
+        "false, aaabb, ...!!",
+        "false, aabbc, .....",
+        "true, aaab, ...!",
+        "true, aa-b, ....",
+        "true, aabb, ....",
+        "true, aaaaabc, .....!!"
+    })
+    void onlyAQuorumOfEqualStatesOutvotesAMember(boolean byzantine, String states, String outvoted) {
+        group(states.length(), byzantine);
+        executed(1, states);
+        after(2);
+        assertThat(marked(member -> member.outvoted() != null)).isEqualTo(outvoted);
+    }
+
+    private String marked(Predicate<DivergenceWatch> test) {
+        return members.stream().map(member -> test.test(member) ? "!" : ".").collect(Collectors.joining());
+    }
+
+    @Test
+    void underLoadAMemberIsOutvotedAlthoughItsPeersNeverReportTheSameNewestIndex() {
+        group(3, false);
+        for (int index = 1; index <= 300; index++) {
+            executed(index + 20, "a--");
+            executed(index + 10, "-a-");
+            executed(index, "--b");
+            if (index % 100 == 0) {
+                after(1);
+            }
+        }
+        assertThat(marked(member -> member.outvoted() != null)).isEqualTo("..!");
+    }
+
+    @Test
+    void aDisputeWithoutAMajorityLastsUntilOneSideStops() {
+        group(3, false);
+        executed(1, "ab-");
+        after(2);
+        assertThat(marked(DivergenceWatch::disputed)).isEqualTo("!!.");
+        for (int round = 0; round < 6; round++) {
+            members.get(0).round((to, own) -> {}, false);
+        }
+        assertThat(members.get(0).disputed()).isFalse();
+    }
+
+    @Test
+    void equalKeysConfirmNoStateWhoseOwnStructureWasNotCompared() {
+        group(3, false);
+        executed(1, "aaa");
+        after(2);
+        assertThat(members.get(2).confirmedFrom(1)).isFalse();
+        members.forEach(member -> member.structure.own(1, 7));
+        after(2);
+        assertThat(members.get(2).confirmedFrom(1)).isTrue();
+        assertThat(members.get(2).confirmedFrom(2)).isFalse();
+    }
+
     @Test
     void aMemberThatStaysFarBehindIsComparedAtEqualIndexesOnly() {
         group(3, false);
@@ -95,7 +165,7 @@ class DivergenceWatchTest {
             for (DivergenceWatch member : members) {
                 long at = random.nextBoolean() ? index : random.nextLong(1, Long.MAX_VALUE);
                 long value = index <= 100 ? random.nextLong() : index * 1_000L + 'b';
-                member.received(3, new Fingerprint(random.nextInt(2), at, value));
+                member.received(4, new Fingerprint(random.nextInt(2), at, value));
             }
             assertThat(after(2)).matches(index <= 100 ? "[.]+" : "..!.");
         }

@@ -24,6 +24,7 @@ final class Availability {
 
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private final Set<Runnable> needLeader = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> needRightState = ConcurrentHashMap.newKeySet();
     private volatile GroupStatus status = new GroupStatus("follower", 0, 0, 0, 0);
     private volatile boolean caughtUp;
     private long leaderlessSince = System.nanoTime();
@@ -62,6 +63,18 @@ final class Availability {
     Runnable whenLeaderless(Runnable action) {
         needLeader.add(action);
         return () -> needLeader.remove(action);
+    }
+
+    /** Runs {@code action} whenever {@link #stateDiffers} is called, until the result is run. */
+    Runnable whenStateDiffers(Runnable action) {
+        needRightState.add(action);
+        return () -> needRightState.remove(action);
+    }
+
+    /** The state of this node differs from that of a quorum. It serves nothing until it has caught up again. */
+    void stateDiffers() {
+        caughtUp = false;
+        needRightState.forEach(Runnable::run);
     }
 
     /** Called often, by one thread. */

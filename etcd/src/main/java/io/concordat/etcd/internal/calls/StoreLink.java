@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
+import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Outcome;
@@ -69,6 +70,7 @@ public final class StoreLink {
     private final AtomicBoolean preparing = new AtomicBoolean();
     private volatile @Nullable Rules storedRules;
     private volatile boolean byzantine;
+    private volatile boolean repairing;
     private volatile long lastWritten = System.nanoTime();
 
     /** {@code loop}: one thread for timers and short tasks. */
@@ -116,6 +118,11 @@ public final class StoreLink {
         GroupStatus status = backend.context().node().status(backend.context().group());
         // Views begin at 0, and terms at 1.
         term.accumulateAndGet(status.term() + (byzantine ? 1 : 0), Math::max);
+        repairing = !status.ready() && isRepairing();
+        if (repairing) {
+            storedRules = null;
+            availability.stateDiffers();
+        }
         availability.update(status, now);
         views.failOverdue(now);
         if (!availability.hasCaughtUp()) {
@@ -123,10 +130,18 @@ public final class StoreLink {
         }
     }
 
+    private boolean isRepairing() {
+        ServiceFront.Context context = backend.context();
+        return context.node().conditions().stream()
+                .anyMatch(each ->
+                        each.code().equals(Condition.REPAIRING) && each.group().equals(context.group()));
+    }
+
     /** Catches up, and stores the settings. It does so once for each value, so that members cannot take turns. */
     private void prepare() {
         Rules wanted = backend.rules().get();
-        if (Objects.equals(wanted, storedRules)
+        if (repairing
+                || Objects.equals(wanted, storedRules)
                 || availability.status().leader() == 0
                 || !preparing.compareAndSet(false, true)) {
             return;

@@ -11,6 +11,7 @@ final class WatchCall implements Receiver<WatchRequest> {
     private final StoreLink store;
     private final WatchHub.Handle stream;
     private final Runnable unguard;
+    private final Runnable unguardState;
 
     WatchCall(Responder out, StoreLink store, WatchHub hub) {
         WatchHub.Handle opened = hub.open(out);
@@ -19,6 +20,8 @@ final class WatchCall implements Receiver<WatchRequest> {
         this.unguard = out.needsLeader()
                 ? store.availability.whenLeaderless(() -> opened.fail(EtcdError.NO_LEADER.exception()))
                 : () -> {};
+        // The watchers may have got wrong events, so the client must watch again at another member.
+        this.unguardState = store.availability.whenStateDiffers(() -> opened.fail(EtcdError.NO_LEADER.exception()));
     }
 
     /** The hub asks for the next request only after this one, so they stay in order. */
@@ -41,6 +44,7 @@ final class WatchCall implements Receiver<WatchRequest> {
     @Override
     public void closed() {
         unguard.run();
+        unguardState.run();
         stream.closed();
     }
 }

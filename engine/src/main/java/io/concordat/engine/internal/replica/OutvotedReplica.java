@@ -1,0 +1,177 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.api.Condition;
+import io.concordat.engine.ChangeFeed;
+import io.concordat.protocol.AdminRequest;
+import io.concordat.protocol.Protocol;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Withdraws a replica whose state differs from that of a quorum, and lets it return when a quorum has confirmed its
+ * state. Meanwhile it votes and keeps its log, but does not lead, and {@link StateRepair} replaces its state. The
+ * parts that answer clients or send snapshots ask {@link StateStanding} themselves. Confined to the loop.
+ */
+final class OutvotedReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(OutvotedReplica.class);
+
+    /**
+     * After so many rounds without a leader it campaigns nevertheless, and hands over when it has won. Under Raft its
+     * log may be the longest of those that run, and then no other member can be elected.
+     */
+    private static final int LEADERLESS_ROUNDS = 10;
+
+    private final ReplicaContext context;
+    private final ReplicaLoop replica;
+    private final Protocol protocol;
+    private final Applier applier;
+    private final AdminRequests admin;
+    private final StateRepair repair;
+    private final StateStanding standing;
+    private long seenDisproof;
+    private boolean disproved;
+    private long rounds;
+    private long leaderless;
+    private boolean awaitsSnapshot;
+
+    OutvotedReplica(
+            ReplicaContext context,
+            ReplicaLoop replica,
+            Protocol protocol,
+            Applier applier,
+            AdminRequests admin,
+            StateRepair repair) {
+        this.context = context;
+        this.replica = replica;
+        this.protocol = protocol;
+        this.applier = applier;
+        this.admin = admin;
+        this.repair = repair;
+        this.standing = context.parts().standing;
+        if (standing.outvoted()) {
+            withdraw();
+            LOG.warn(
+                    "group {}: the state here has differed from that of a quorum at index {}. This member answers no"
+                            + " client until a quorum has confirmed its state",
+                    context.group().name(),
+                    standing.differsAt());
+        }
+    }
+
+    /** Looks for a quorum with another state. Called whenever one may have shown. */
+    void check() {
+        Outvoted found = verdict();
+        if (found == null) {
+            return;
+        }
+        boolean news = !standing.outvoted();
+        standing.outvotedAt(found.index());
+        if (news) {
+            LOG.error(
+                    "group {}: REPLICAS HAVE DIVERGED: the state here differs from that of a quorum, found at index"
+                            + " {}. This member answers no client and does not lead until it has replaced its state"
+                            + " by theirs. Find the cause: a state machine that is not deterministic (wall clock,"
+                            + " random numbers, hash order, locale), other code on this node, or damaged data. See"
+                            + " \"Differing states\" in docs/use/embed.md.",
+                    context.group().name(),
+                    found.index());
+            withdraw();
+            standing.store();
+            handOver(found);
+        }
+    }
+
+    /** What was found before the last repair is about the old state. */
+    private @Nullable Outvoted verdict() {
+        if (repair.replacing()) {
+            return null;
+        }
+        if (protocol.disprovedIndex() > seenDisproof) {
+            seenDisproof = protocol.disprovedIndex();
+            disproved = true;
+        }
+        Outvoted compared = applier.divergence.outvoted();
+        return compared == null && disproved && seenDisproof > repair.replacedAt()
+                ? new Outvoted(applier.divergence.voters(), seenDisproof)
+                : compared;
+    }
+
+    private void withdraw() {
+        protocol.avoidLeading(true);
+        ChangeFeed changes = context.group().changes();
+        if (changes != null) {
+            changes.suspend();
+        }
+        report();
+    }
+
+    private void report() {
+        context.conditions()
+                .raise(
+                        Condition.STATES_DIFFER,
+                        "the state differs from that of a quorum, found at index " + standing.differsAt());
+        context.conditions().raise(Condition.REPAIRING, repair.progress());
+    }
+
+    private void handOver(@Nullable Outvoted found) {
+        if (replica.role().role().leads()) {
+            int successor = found == null
+                    ? 0
+                    : found.by().get((int) (rounds % found.by().size()));
+            admin.request(new AdminRequest.TransferLeadership(successor), outcome -> {});
+        }
+    }
+
+    /** Once a second. */
+    void round() {
+        rounds++;
+        boolean before = standing.outvoted();
+        check();
+        leaderless = before && replica.role().leader() == 0 ? leaderless + 1 : 0;
+        protocol.avoidLeading(standing.outvoted() && leaderless < LEADERLESS_ROUNDS);
+        long differsAt = standing.differsAt();
+        if (!standing.outvoted()) {
+            context.conditions().clear(Condition.REPAIRING);
+            replaceOldSnapshot();
+        } else if (!repair.replacing() && applier.divergence.confirmedFrom(differsAt)) {
+            repair.abandon();
+            disproved = false;
+            applier.confirmed(differsAt, repair.source(), () -> replica.post(this::returned));
+        } else {
+            Outvoted found = verdict();
+            if (before) {
+                handOver(found);
+            }
+            repair.round(found);
+            report();
+        }
+        standing.store();
+    }
+
+    private void returned() {
+        if (!standing.outvoted()) {
+            LOG.info(
+                    "group {}: a quorum has confirmed the state here, and this member serves again",
+                    context.group().name());
+            protocol.avoidLeading(false);
+            context.conditions().clear(Condition.REPAIRING);
+            context.conditions().clear(Condition.STATES_DIFFER);
+            standing.store();
+            replaceOldSnapshot();
+        }
+    }
+
+    /** Until the log marks a snapshot of the right state, a restart would begin with the difference again. */
+    private void replaceOldSnapshot() {
+        long cleanFrom = standing.cleanFrom();
+        if (!awaitsSnapshot && repair.markedIndex() < cleanFrom && applier.applied() >= cleanFrom) {
+            awaitsSnapshot = true;
+            if (context.votes()) {
+                admin.request(new AdminRequest.TakeSnapshot(), outcome -> awaitsSnapshot = false);
+            } else {
+                applier.takeSnapshot();
+            }
+        }
+    }
+}

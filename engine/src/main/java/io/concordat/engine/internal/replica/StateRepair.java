@@ -1,0 +1,223 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.epoch.SnapshotOffers;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotFetch;
+import io.concordat.engine.internal.snapshot.SnapshotMessage;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the state of an outvoted replica. It fetches a snapshot of the quorum from after the difference, and executes
+ * its own log from there. The protocol takes no part, so votes, log and promises stay as they are, and a crash at any
+ * step leads back to the old snapshot and the next attempt. Confined to the loop.
+ */
+final class StateRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(StateRepair.class);
+
+    private final ReplicaContext context;
+    private final ReplicaLoop replica;
+    private final Applier applier;
+    private final ApplyGate gate;
+    private final DurableProgress log;
+    private final ReplicaSnapshots snapshots;
+    private final SnapshotOffers offers;
+
+    /** Snapshots that became ready during an attempt. The protocol would remove entries that the attempt needs. */
+    private final List<Runnable> held = new ArrayList<>();
+
+    private @Nullable Outvoted quorum;
+    private @Nullable SnapshotFetch fetch;
+    private boolean replacing;
+    private @Nullable SnapshotId source;
+    private long replacedAt;
+
+    StateRepair(
+            ReplicaContext context,
+            ReplicaLoop replica,
+            Applier applier,
+            ApplyGate gate,
+            DurableProgress log,
+            ReplicaSnapshots snapshots) {
+        this.context = context;
+        this.replica = replica;
+        this.applier = applier;
+        this.gate = gate;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.offers = new SnapshotOffers(context.history());
+    }
+
+    /** Once a second. {@code found} is null while no quorum of equal states is known: then nothing is replaced. */
+    void round(@Nullable Outvoted found) {
+        if (found == null || quorum == null || !found.by().equals(quorum.by())) {
+            offers.clear();
+        }
+        // A node without epochs knows no offers.
+        quorum = context.parts().node.changes() ? found : null;
+        RepairPauses pauses = context.parts().repairPauses;
+        long now = context.parts().node.now();
+        if (quorum != null && !underWay() && pauses.transfers.over(now)) {
+            boolean wishes = pauses.wishes.take(now);
+            for (int voter : quorum.by()) {
+                context.parts().peers.send(voter, new EpochMessage.AskOffers());
+                if (wishes) {
+                    context.parts()
+                            .peers
+                            .send(
+                                    voter,
+                                    SnapshotMessage.Ask.forNew(
+                                            context.parts().standing.differsAt()));
+                }
+            }
+        }
+    }
+
+    void offered(int from, EpochMessage.Offers offered) {
+        if (quorum == null || !quorum.by().contains(from) || underWay()) {
+            return;
+        }
+        offers.put(from, offered.snapshots());
+        // The entries before the difference could lead to it again.
+        long least = Math.max(context.parts().standing.differsAt(), snapshots.firstIndex() - 1);
+        SnapshotOffers.Choice choice = offers.best(id -> id.index() >= least && id.index() <= applier.applied());
+        if (choice != null) {
+            compareBases();
+            fetch = snapshots.newFetch(choice.id(), choice.sourcesAmong(quorum.by()), this::fetched);
+            fetch.start();
+        }
+    }
+
+    /** A replica that had diverged before its epoch began has written a wrong base. */
+    private void compareBases() {
+        LogTail boundary = context.boundary();
+        SnapshotOffers.Choice theirs = offers.best(id -> id.position().equals(boundary));
+        if (theirs != null) {
+            context.readLoop().execute(() -> {
+                Manifest own = context.store().base(boundary);
+                if (own != null && !own.root().equals(theirs.id().root())) {
+                    context.parts().standing.baseDiffers(boundary.index());
+                }
+            });
+        }
+    }
+
+    void received(int from, SnapshotMessage piece) {
+        if (fetch != null) {
+            fetch.received(from, piece);
+        }
+    }
+
+    private void fetched(Event outcome) {
+        if (fetch == null) {
+            return;
+        }
+        SnapshotId id = fetch.id();
+        fetch = null;
+        if (outcome instanceof Event.SnapshotFailed failed) {
+            LOG.warn("group {}: the repair begins again: {}", context.group().name(), failed.reason());
+            ended();
+            return;
+        }
+        // The log is read, so all that was executed must be on the disk. PBFT executes before that.
+        replacing = true;
+        gate.hold(true);
+        context.writer().flush();
+        log.afterAll(() -> {
+            if (snapshots.firstIndex() - 1 <= id.index()) {
+                applier.repair(id, index -> replica.post(() -> replaced(id, index)));
+            } else {
+                replica.post(() -> replaced(id, 0));
+            }
+            gate.hold(false);
+        });
+    }
+
+    /** {@code index} is 0 if the state was left as it is. */
+    private void replaced(SnapshotId id, long index) {
+        replacing = false;
+        if (index > 0) {
+            source = id;
+            replacedAt = index;
+            LOG.warn(
+                    "group {}: the state was replaced by the snapshot of a quorum at index {}, and the log is executed"
+                            + " up to {}",
+                    context.group().name(),
+                    id.index(),
+                    index);
+        }
+        ended();
+    }
+
+    private void ended() {
+        context.parts().repairPauses.transfers.begin(context.parts().node.now());
+        quorum = null;
+        offers.clear();
+        held.forEach(replica::post);
+        held.clear();
+    }
+
+    /** The state is right again, or the replica leaves its epoch. */
+    void abandon() {
+        quorum = null;
+        if (fetch != null) {
+            fetch.abandon();
+            fetch = null;
+            ended();
+        }
+    }
+
+    private boolean underWay() {
+        return fetch != null || replacing;
+    }
+
+    /** Runs {@code task}, which may move the beginning of the log, as soon as no attempt needs the log. */
+    void whenLogMayMove(Runnable task) {
+        if (underWay()) {
+            held.add(() -> whenLogMayMove(task));
+        } else {
+            task.run();
+        }
+    }
+
+    boolean replacing() {
+        return replacing;
+    }
+
+    /** The index that was executed when the state was last replaced; 0 for never. */
+    long replacedAt() {
+        return replacedAt;
+    }
+
+    /** The snapshot that has last replaced the state. */
+    @Nullable
+    SnapshotId source() {
+        return source;
+    }
+
+    /** The newest snapshot that the log marks; 0 for none. */
+    long markedIndex() {
+        return snapshots.snapshotIndex();
+    }
+
+    /** For operators. */
+    String progress() {
+        if (fetch != null) {
+            return "it has fetched " + fetch.progress();
+        } else if (replacing) {
+            return "it is replacing the state";
+        } else if (quorum == null) {
+            return "it waits until it has compared its state with a quorum";
+        }
+        return context.parts().repairPauses.transfers.over(context.parts().node.now())
+                ? "it waits for a snapshot of nodes " + quorum.by()
+                : "the last repair did not last, and it pauses before the next one";
+    }
+}

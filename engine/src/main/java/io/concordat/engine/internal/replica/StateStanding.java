@@ -1,0 +1,158 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.disk.SnapshotFolder;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether the state of a group at this node can be trusted, and which of its snapshots. It outlasts epochs, and a file
+ * beside the snapshots keeps it over restarts. The file is written in the background: after a crash before that write,
+ * the members find the difference again. Thread-safe.
+ */
+final class StateStanding {
+    private static final Logger LOG = LoggerFactory.getLogger(StateStanding.class);
+    private static final String FILE = "standing";
+    private static final String NEXT_FILE = "standing.next";
+    private static final Bytes TAG = Bytes.utf8("concordat/standing/1\n");
+    private static final int MOST_BYTES = 256;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final NodeParts node;
+    private final int group;
+    private volatile Facts facts;
+    private volatile Facts stored;
+    private volatile long base;
+
+    /**
+     * @param differsAt the newest index at which the state differed from that of a quorum; 0 for none
+     * @param cleanFrom earlier snapshots may hold that difference. {@link #NEVER} until a quorum confirms the state
+     * @param wrongBase the index of a base that differs from that of the others; 0 for none
+     */
+    private record Facts(long differsAt, long cleanFrom, long wrongBase) {
+        static final Facts NONE = new Facts(0, 0, 0);
+
+        Bytes encode() {
+            Bytes content = new ByteWriter(MOST_BYTES)
+                    .raw(TAG)
+                    .u64(differsAt)
+                    .u64(cleanFrom)
+                    .u64(wrongBase)
+                    .toBytes();
+            return Bytes.concat(content, Hash.of(content).bytes());
+        }
+
+        static Facts decode(Bytes file) throws MalformedException {
+            ByteReader in = new ByteReader(file);
+            in.raw(TAG.length());
+            Facts read = new Facts(in.u64(), in.u64(), in.u64());
+            if (!read.encode().equals(file)) {
+                throw new MalformedException("its checksum is wrong");
+            }
+            return read;
+        }
+    }
+
+    /** Blocks. */
+    StateStanding(NodeParts node, int group) {
+        this.node = node;
+        this.group = group;
+        this.stored = read();
+        this.facts = stored;
+    }
+
+    private Facts read() {
+        try {
+            return Facts.decode(node.setup().disk().snapshots(group).read(FILE, MOST_BYTES));
+        } catch (NoSuchFileException e) {
+            return Facts.NONE;
+        } catch (IOException | MalformedException e) {
+            LOG.warn(
+                    "group {}: the file '{}' cannot be read ({}), so a quorum must confirm the state",
+                    group,
+                    FILE,
+                    e.getMessage());
+            return new Facts(1, NEVER, 0);
+        }
+    }
+
+    /** A replica begins with the state at {@code index}, in the epoch whose base is at {@code boundary}. */
+    synchronized void begins(long index, long boundary) {
+        base = boundary;
+        if (index < facts.cleanFrom()) {
+            outvotedAt(facts.differsAt());
+        }
+    }
+
+    /** Whether the state has differed from that of a quorum, and no quorum has confirmed it since. */
+    boolean outvoted() {
+        return facts.cleanFrom() == NEVER;
+    }
+
+    /** The newest index at which the state differed from that of a quorum; 0 for none. */
+    long differsAt() {
+        return facts.differsAt();
+    }
+
+    /** Earlier snapshots may hold a difference. */
+    long cleanFrom() {
+        return facts.cleanFrom();
+    }
+
+    /** Whether others may get the snapshot at {@code index}. */
+    boolean vouchesFor(long index) {
+        Facts now = facts;
+        return !outvoted() && (index == base ? index != now.wrongBase() : index >= now.cleanFrom());
+    }
+
+    synchronized void outvotedAt(long index) {
+        facts = new Facts(Math.max(index, facts.differsAt()), NEVER, facts.wrongBase());
+    }
+
+    synchronized void baseDiffers(long index) {
+        facts = new Facts(facts.differsAt(), facts.cleanFrom(), index);
+    }
+
+    /**
+     * A quorum has had the present state at {@code index} or later. Returns false if a later difference is known by now.
+     *
+     * @param newestSnapshot the newest one that may have been taken of a differing state
+     */
+    synchronized boolean confirmed(long index, long newestSnapshot) {
+        boolean current = outvoted() && index >= facts.differsAt();
+        if (current) {
+            facts = new Facts(facts.differsAt(), Math.max(facts.differsAt(), newestSnapshot + 1), facts.wrongBase());
+        }
+        return current;
+    }
+
+    /** Writes the file if it is outdated. Called regularly, so a failed write is repeated. */
+    void store() {
+        if (!facts.equals(stored)) {
+            node.readLoop().execute(this::write);
+        }
+    }
+
+    private void write() {
+        Facts now = facts;
+        if (now.equals(stored)) {
+            return;
+        }
+        try {
+            SnapshotFolder folder = node.setup().disk().snapshots(group);
+            folder.write(NEXT_FILE, now.encode());
+            folder.sync(NEXT_FILE);
+            folder.rename(NEXT_FILE, FILE);
+            folder.syncNames();
+            stored = now;
+        } catch (IOException e) {
+            LOG.debug("group {}: the file '{}' is written later: {}", group, FILE, e.getMessage());
+        }
+    }
+}
