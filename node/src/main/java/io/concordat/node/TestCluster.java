@@ -245,6 +245,13 @@ public final class TestCluster implements AutoCloseable {
                 .ifPresent(condition -> {
                     throw new AssertionError(condition.toString());
                 });
+        all.forEach(node -> ((HostedNode) node).metrics().forEach((group, status) -> {
+            if (status.getDifferedAt() != 0) {
+                throw new AssertionError("In group " + group + " the state of node " + node.id()
+                        + " has differed from that of a quorum at index " + status.getDifferedAt()
+                        + ", and was repaired");
+            }
+        }));
     }
 
     private static boolean catchesUp(GroupStatus status, long index) {

@@ -172,10 +172,10 @@ final class RaftCore {
     }
 
     boolean mayCampaign() {
-        return !avoidsLeading
-                && members().contains(self)
+        return members().contains(self)
                 && recovery.mayCampaign()
                 && !diskStalls()
+                && !avoidsLeading
                 && term() < RaftMessage.MAX_TERM - 1;
     }
 

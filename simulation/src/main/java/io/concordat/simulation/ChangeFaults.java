@@ -48,6 +48,11 @@ final class ChangeFaults {
         return begun;
     }
 
+    /** Whether no change is under way. */
+    boolean idle() {
+        return administrators.stream().allMatch(SimulatedAdministrator::idle);
+    }
+
     void begin() {
         cluster.time.after(schedule.between(pace / 5, pace * 2), null, Activity.FAULT, () -> {
             if (!context.over()) {
@@ -72,7 +77,10 @@ final class ChangeFaults {
         crashes.aimAtNext(crashChance);
         Duration timeout = Duration.ofMillis(random.between(1_000, 6_000)).plusNanos(50 * cluster.plan.delayNanos);
         CompletableFuture<?> unused;
-        if (kind == ChangeKind.ROTATE_KEY) {
+        if (cluster.nodes.stream().anyMatch(SimulatedNode::hasDamagedState)) {
+            // With other voters, those with the right state might be no quorum.
+            unused = administrator.renew(timeout);
+        } else if (kind == ChangeKind.ROTATE_KEY) {
             List<ClusterMember> members = cluster.epochs.newest().roster().members();
             unused = administrator.rotateKey(
                     members.get(random.below(members.size())).node(), timeout);

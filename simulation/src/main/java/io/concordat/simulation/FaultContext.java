@@ -210,6 +210,7 @@ final class FaultContext {
         return node.up()
                 && !node.incarnation().crashArmed()
                 && node.intact()
+                && !node.differs()
                 && !node.learnerWithLoss()
                 && node.disk.faults().unstalledSince(since)
                 && node.recoveryIsDurable()

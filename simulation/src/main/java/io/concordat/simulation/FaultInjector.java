@@ -35,6 +35,7 @@ final class FaultInjector {
     private final List<FaultKind> kinds = new ArrayList<>();
     private final long pace;
     private final @Nullable ChangeFaults changes;
+    private final @Nullable DifferingMembers differing;
 
     FaultInjector(SimulatedCluster cluster, List<SimulatedClient> clients) {
         this.context = new FaultContext(cluster);
@@ -56,6 +57,7 @@ final class FaultInjector {
         }
         pace = PACES[random.below(PACES.length)] * MILLI;
         changes = cluster.changes.any() ? new ChangeFaults(context) : null;
+        differing = changes == null ? null : new DifferingMembers(context, changes);
     }
 
     FaultTally tally() {
@@ -64,6 +66,10 @@ final class FaultInjector {
 
     Optional<ChangeFaults> changes() {
         return Optional.ofNullable(changes);
+    }
+
+    Optional<DifferingMembers> differing() {
+        return Optional.ofNullable(differing);
     }
 
     List<InjectedFault> list() {
@@ -79,6 +85,7 @@ final class FaultInjector {
         if (!kinds.isEmpty()) {
             next();
         }
+        differing().ifPresent(DifferingMembers::begin);
         if (changes != null) {
             changes.begin();
             if (cluster.plan.lateRollbacks && cluster.plan.faults.contains(FaultKind.ROLLBACK)) {
@@ -233,7 +240,8 @@ final class FaultInjector {
     /**
      * The clients rest, each node writes a snapshot, and all nodes start again with other limits and another version of
      * the state machine. If one of them refuses that, because a command or a timer came after its snapshot, all return
-     * to the old ones. Files are only edited in epoch 0, before an administrator has asked for a change.
+     * to the old ones. Files are only edited in epoch 0, before an administrator has asked for a change. In seeds with
+     * changes, one node may miss the edit.
      */
     private boolean upgrade(FaultKind kind) {
         SimulatedClient operator = clients.get(random.below(clients.size()));
@@ -244,6 +252,9 @@ final class FaultInjector {
             return false;
         }
         context.count(kind);
+        SimulatedNode straggler = differing != null && random.chance(0.6)
+                ? differing.chooseStraggler().orElse(null)
+                : null;
         cluster.upgrading(true);
         clients.forEach(client -> client.rest(true));
         context.later(50, 600, () -> {
@@ -256,13 +267,13 @@ final class FaultInjector {
             boolean possible =
                     !context.over() && cluster.correctNodes().stream().allMatch(this::startsAgain);
             if (possible) {
-                stopAllAndUpgrade();
+                stopAllAndUpgrade(straggler);
             }
             // Sooner than any message could arrive.
             cluster.time.after(1_000, null, Activity.CONTROL, () -> {
                 boolean refused = possible && !cluster.correctNodes().stream().allMatch(SimulatedNode::up);
                 if (refused) {
-                    stopAllAndUpgrade();
+                    stopAllAndUpgrade(null);
                 }
                 if (cluster.tracer.on()) {
                     cluster.tracer.line(0, "upgrade", refused ? "refused" : possible ? "done" : "skipped");
@@ -280,8 +291,16 @@ final class FaultInjector {
                 && !node.disk.faults().failNextSync;
     }
 
-    private void stopAllAndUpgrade() {
-        cluster.nodes.forEach(SimulatedNode::crash);
+    /** The operator forgets {@code straggler}, which runs on with its files. */
+    private void stopAllAndUpgrade(@Nullable SimulatedNode straggler) {
+        for (SimulatedNode node : cluster.nodes) {
+            if (differing != null && node.equals(straggler)) {
+                differing.missesEdit(node, cluster.first());
+            } else {
+                node.files.keep(null);
+                node.crash();
+            }
+        }
         cluster.upgrade();
         cluster.nodes.forEach(SimulatedNode::start);
     }

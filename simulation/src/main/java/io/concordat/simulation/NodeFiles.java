@@ -1,19 +1,24 @@
 package io.concordat.simulation;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.crypto.Signer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a node keeps beside its data: its private keys and the epochs that it has learned. Writes are atomic. */
+/**
+ * What a node keeps beside its data: its private keys, the epochs that it has learned, and perhaps an outdated epoch 0.
+ * Writes are atomic.
+ */
 final class NodeFiles {
     private final int node;
     private final Signatures signatures;
     private final EpochHistory atJoin;
     private final List<Signer> keys = new ArrayList<>();
     private EpochHistory history;
+    private @Nullable Configuration unedited;
 
     NodeFiles(int node, Signatures signatures, EpochHistory history) {
         this.node = node;
@@ -25,6 +30,16 @@ final class NodeFiles {
 
     EpochHistory history() {
         return history;
+    }
+
+    /** Epoch 0 as these files have it; {@code ofOthers} unless the node has missed an edit. */
+    Configuration first(Configuration ofOthers) {
+        return unedited == null ? ofOthers : unedited;
+    }
+
+    /** The node stays with {@code first}, whatever the others get; with null it gets their files again. */
+    void keep(@Nullable Configuration first) {
+        unedited = first;
     }
 
     void learned(EpochHistory newer) {

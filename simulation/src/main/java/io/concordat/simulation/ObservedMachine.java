@@ -91,8 +91,20 @@ final class ObservedMachine implements StateMachine {
     }
 
     private long stored(Bytes key, long absent) {
+        return key.equals(LAST_COMMAND) ? StateDamage.undamaged(raw(key, absent)) : raw(key, absent);
+    }
+
+    private long raw(Bytes key, long absent) {
         Bytes value = Objects.requireNonNull(counters, "opened").get(key);
         return value == null ? absent : RegisterMachine.unsigned(value);
+    }
+
+    /** That value also carries the damage that the simulator inflicts. */
+    private void storeLast(CommandPosition position) {
+        if (epoch == 0) {
+            invariants.states.executesInFirstEpoch(node, position.order(), build);
+        }
+        store(LAST_COMMAND, monitor.damage.stored(raw(LAST_COMMAND, 0), position.order()));
     }
 
     private void store(Bytes key, long value) {
@@ -131,7 +143,7 @@ final class ObservedMachine implements StateMachine {
         lastCommand = command.bytes();
         monitor.executes(epoch, index, command.clientKey());
         invariants.execution.follows(node, stored(LAST_COMMAND, 0), position);
-        store(LAST_COMMAND, position.order());
+        storeLast(position);
         invariants.execution.sessionCommand(node, command.session(), command.number(), index);
         invariants.clients.executes(command.session(), command.clusterNanos());
         if (services != null && forService(command.bytes())) {
@@ -218,12 +230,14 @@ final class ObservedMachine implements StateMachine {
 
     @Override
     public SortedMap<String, Long> metrics() {
+        monitor.damage.holds(raw(LAST_COMMAND, 0));
         return machine.metrics();
     }
 
     @Override
     public Bytes query(Query query) {
         invariants.clients.batchTime(query.index(), query.clusterNanos());
+        monitor.damage.answers(raw(LAST_COMMAND, 0));
         Bytes answer = machine.query(query);
         return new ByteWriter(8 + answer.length())
                 .u64(query.index())

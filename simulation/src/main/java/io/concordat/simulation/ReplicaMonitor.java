@@ -47,6 +47,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
 
     static final long NEVER = Long.MIN_VALUE / 2;
 
+    final StateDamage damage;
     final SentMessages messages;
 
     /** From the moment when a state machine gives up after an undone call, until its successor is opened. */
@@ -89,6 +90,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         this.tracer = world.tracer;
         this.byzantine = world.byzantine;
         this.image = new DiskImage(group, this);
+        this.damage = new StateDamage(node, invariants.states);
         this.messages = new SentMessages(world, this);
     }
 
@@ -204,6 +206,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
     /** The process, or its epoch, has ended. */
     void ended() {
         protocol = null;
+        damage.outvoted(false);
         role = Role.FOLLOWER;
         step = null;
     }
@@ -304,6 +307,9 @@ final class ReplicaMonitor implements DiskImage.Listener {
     }
 
     private void roleChanged(Effect.RoleChanged change, Event event) {
+        if (role == Role.FOLLOWER && change.role() == Role.CANDIDATE) {
+            invariants.states.campaigns(node, damage.outvoted());
+        }
         role = change.role();
         if (change.term() > term && correct()) {
             replication().viewReached(change.term());
@@ -559,6 +565,11 @@ final class ReplicaMonitor implements DiskImage.Listener {
 
         @Override
         public void avoidLeading(boolean avoids) {
+            // In other runs the machine under test may be the cause, which another invariant names more precisely.
+            if (avoids && (byzantine.any() || world.changes.any())) {
+                invariants.states.outvoted(node);
+            }
+            damage.outvoted(avoids);
             inner.avoidLeading(avoids);
         }
 

@@ -40,7 +40,7 @@ final class SimulatedEpochHost implements EpochHost {
         this.node = node;
         this.incarnation = node.incarnation();
         this.lasting = lasting;
-        this.first = world.first();
+        this.first = node.files.first(world.first());
     }
 
     /** What the node starts with. */

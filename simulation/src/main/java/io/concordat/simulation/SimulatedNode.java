@@ -153,6 +153,22 @@ final class SimulatedNode {
         return monitors.stream().anyMatch(ReplicaMonitor::undetectedRollback);
     }
 
+    /** Whether its files of epoch 0 differ from those of the others. */
+    boolean missedEdit() {
+        return !files.first(world.first()).equals(world.first());
+    }
+
+    /** Whether the others refuse it for its files, or its state is damaged or still in repair. */
+    boolean differs() {
+        return (missedEdit() && world.decisions.newest().epoch() == 0) || hasDamagedState();
+    }
+
+    boolean hasDamagedState() {
+        return monitors.stream()
+                .map(each -> each.damage)
+                .anyMatch(each -> each.pending() || each.present() != 0 || each.outvoted());
+    }
+
     /** Whether its transport lets {@code other} connect. */
     boolean admits(int other) {
         return epochs != null && epochs.admits(other);

@@ -141,8 +141,14 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
 
     /** Edits the files of epoch 0: another build, and limits under which the same commands have other results. */
     void upgrade() {
-        int build = ++upgrades % 2;
-        first = first.withGroup(Configurations.group(GROUP, build, 0))
+        first = edited();
+        upgrades++;
+    }
+
+    /** The files of epoch 0 after the next {@link #upgrade}. */
+    Configuration edited() {
+        int build = (upgrades + 1) % 2;
+        return first.withGroup(Configurations.group(GROUP, build, 0))
                 .withSettings(Configurations.with(settings, build == 0 ? limits : SeededSettings.other(limits, plan)));
     }
 

@@ -57,6 +57,7 @@ final class SimulationRun {
         if (cluster.plan.varied) {
             cluster.tracer.line(0, "mix", cluster.plan.mix);
         }
+        faults.differing().ifPresent(DifferingMembers::install);
         for (SimulatedNode node : cluster.nodes) {
             node.format();
             node.start();
@@ -115,6 +116,7 @@ final class SimulationRun {
     }
 
     private void heal() {
+        faults.differing().ifPresent(DifferingMembers::heal);
         Healing main = new Healing(cluster, clients);
         main.recover();
         faults.changes().ifPresent(main::changeOnceMore);

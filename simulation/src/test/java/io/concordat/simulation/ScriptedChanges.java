@@ -30,6 +30,11 @@ final class ScriptedChanges {
 
     /** With the first seed whose cluster is {@code wanted}. It has a leader when this returns. */
     ScriptedChanges(SimulationPlan plan, Predicate<SimulatedCluster> wanted) {
+        this(plan, wanted, cluster -> {});
+    }
+
+    /** {@code prepare} runs before the nodes start. */
+    ScriptedChanges(SimulationPlan plan, Predicate<SimulatedCluster> wanted, Consumer<SimulatedCluster> prepare) {
         long seed = LongStream.rangeClosed(1, 1_000)
                 .filter(each -> wanted.test(new SimulatedCluster(plan, each)))
                 .findFirst()
@@ -37,6 +42,7 @@ final class ScriptedChanges {
         run = new SimulationRun(plan, seed, () -> ClientBehaviour.CORRECT);
         cluster = run.cluster;
         administrator = new SimulatedAdministrator(cluster, 0);
+        prepare.accept(cluster);
         run.start();
         until("a command is executed", () -> cluster.invariants.execution.clusterTime() > 0);
     }

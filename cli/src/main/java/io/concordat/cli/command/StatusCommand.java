@@ -172,6 +172,9 @@ public final class StatusCommand extends ClientCommand {
         if (status.getReadyKnown()) {
             row.put("ready", status.getConditionsCount() == 0);
         }
+        if (status.getDifferedAt() != 0) {
+            row.put("differedAt", status.getDifferedAt());
+        }
         if (status.getConditionsCount() > 0) {
             row.put("conditions", status.getConditionsMap());
         }

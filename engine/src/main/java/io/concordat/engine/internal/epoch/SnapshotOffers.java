@@ -70,8 +70,8 @@ public final class SnapshotOffers {
     }
 
     /**
-     * Whether the voters that have written the base agree on {@code choice}: a quorum of them offers it, or all that are
-     * {@code connected}.
+     * Whether the voters that have written the base agree on {@code choice}: a quorum of them offers it, or all that
+     * are {@code connected}.
      */
     boolean undisputed(Choice choice, Collection<Integer> connected) {
         Roster before = history.roster(Math.max(0, history.epoch() - 1));

@@ -308,8 +308,8 @@ final class Applier {
     }
 
     /**
-     * Keeps the state aside, replaces it by the snapshot {@code id}, and executes the log again as far as before. {@code
-     * then} gets that index on this loop, or 0 if nothing was replaced.
+     * Keeps the state aside, replaces it by the snapshot {@code id}, and executes the log again as far as before.
+     * {@code then} gets that index on this loop, or 0 if nothing was replaced.
      */
     void repair(SnapshotId id, LongConsumer then) {
         onLoop(() -> {
@@ -350,7 +350,8 @@ final class Applier {
     }
 
     /**
-     * A quorum has had this state at {@code index} or later, so the replica serves again. {@code then} runs on this loop.
+     * A quorum has had this state at {@code index} or later, so the replica serves again. {@code then} runs on this
+     * loop.
      *
      * @param source the snapshot that has replaced the differing state, if one has
      */

@@ -11,7 +11,7 @@ import java.util.List;
  * Confined to the loop.
  */
 final class ApplyGate {
-    private final Applier applier;
+    final Applier applier;
     private final long mostRetained;
     private final long stateLimit;
     private final List<List<LogEntry>> held = new ArrayList<>();

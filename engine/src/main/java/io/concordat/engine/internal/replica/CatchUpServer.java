@@ -162,11 +162,12 @@ final class CatchUpServer {
 
     /** Null while the base is here, or if this node cannot prove its snapshot. */
     private @Nullable EpochMessage laterOffer(Served served) {
-ReplicaContext context = served.context();
+        ReplicaContext context = served.context();
         SnapshotStore store = parts.snapshots.store;
         if (!EntrySnapshot.mayBeLater(context.history())
                 || !context.votes()
-                || (store.base(context.boundary()) != null && served.offers().test(context.boundary().index()))) {
+                || (store.base(context.boundary()) != null
+                        && served.offers().test(context.boundary().index()))) {
             return null;
         }
         try {
@@ -175,7 +176,9 @@ ReplicaContext context = served.context();
                 SnapshotMark marked = LogStart.decode(mark.term(), mark.hash(), mark.payload())
                         .snapshot();
                 // The log may have entered the next epoch since the question came.
-                if (marked.membership().epoch() == context.history().epoch() && store.manifest(marked.id()) != null && served.offers().test(marked.index())) {
+                if (marked.membership().epoch() == context.history().epoch()
+                        && store.manifest(marked.id()) != null
+                        && served.offers().test(marked.index())) {
                     return new EpochMessage.LaterOffer(context.history().epoch(), marked.id(), payload(key));
                 }
             }

@@ -141,7 +141,8 @@ final class GroupOpener {
         log = new EarlierEpochs(epochs, host, entered, store).cut(log);
         LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
         if (rules != null) {
-            if (adoptsRules(setup, ReplicaStart.group(setup, group.id()), rules, log, restored, store)) {
+            if (new RulesCheck(log, restored)
+                    .adopt(rules, setup.genesis().epoch(), state(setup, group.id(), restored, store))) {
                 restored = null; // the heap may not hold it twice
                 log = RecordLog.open(logSetup);
                 restored = LoadedSnapshot.SnapshotStart.load(store, log);
@@ -177,21 +178,16 @@ final class GroupOpener {
         return newest <= entered.epoch() + 1;
     }
 
-    private static boolean adoptsRules(
-            HostSetup setup,
-            HostedGroup group,
-            ExecutionRules rules,
-            OpenedLog log,
-            @Nullable LoadedSnapshot restored,
-            SnapshotStore store)
-            throws StorageException {
+    /** Opens the group under the rules of {@code setup}, as it was when execution continues. */
+    private static Supplier<GroupMachine> state(
+            HostSetup setup, int id, @Nullable LoadedSnapshot restored, SnapshotStore store) {
+        HostedGroup group = ReplicaStart.group(setup, id);
         Limits limits = setup.limits();
         GroupContext context = ReplicaStart.context(setup, group.id());
         MachineSource machines =
                 new MachineSource(group.machines(), new MachineCalls(group.name()), true, store.checkpoints());
-        Supplier<GroupMachine> state = () -> restored == null
+        return () -> restored == null
                 ? GroupMachine.empty(context, limits, setup.settings(), machines)
                 : restored.restore(context, limits, setup.settings(), machines);
-        return new RulesCheck(log, restored).adopt(rules, context.epoch(), state);
     }
 }

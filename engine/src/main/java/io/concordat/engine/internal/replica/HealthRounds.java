@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.protocol.AdminRequest;
-import java.util.function.BiConsumer;
 
 /**
  * Once a second, compares the state with the peers', and gives up the leadership of a replica whose state machine
@@ -14,23 +13,17 @@ final class HealthRounds {
     private final GroupParts parts;
     private final Applier applier;
     private final AdminRequests admin;
-    private final OutvotedReplica outvoted;
-    private final BiConsumer<Integer, Fingerprint> send;
+
+    private final Runnable compare;
     private long secondsLedBlocked;
 
-    HealthRounds(
-            ReplicaLoop replica,
-            GroupParts parts,
-            Applier applier,
-            AdminRequests admin,
-            OutvotedReplica outvoted,
-            BiConsumer<Integer, Fingerprint> send) {
+    HealthRounds(ReplicaLoop replica, GroupParts parts, Applier applier, AdminRequests admin, Runnable compare) {
         this.replica = replica;
         this.parts = parts;
         this.applier = applier;
         this.admin = admin;
-        this.outvoted = outvoted;
-        this.send = send;
+
+        this.compare = compare;
     }
 
     /** Any thread. */
@@ -50,8 +43,7 @@ final class HealthRounds {
     }
 
     private void round() {
-        outvoted.round();
-        applier.divergence.round(send, parts.standing.outvoted());
+        compare.run();
         if (!applier.blocking.executionBlocked()) {
             secondsLedBlocked = 0;
         } else if (replica.role().role().leads() && ++secondsLedBlocked > 1 && Long.bitCount(secondsLedBlocked) == 1) {

@@ -30,22 +30,18 @@ final class OutvotedReplica {
     private final StateRepair repair;
     private final StateStanding standing;
     private long seenDisproof;
-    private boolean disproved;
+
+    /** The first checkpoint that has disproved the present state; 0 for none. */
+    private long disprovedAt;
+
     private long rounds;
     private long leaderless;
-    private boolean awaitsSnapshot;
 
-    OutvotedReplica(
-            ReplicaContext context,
-            ReplicaLoop replica,
-            Protocol protocol,
-            Applier applier,
-            AdminRequests admin,
-            StateRepair repair) {
-        this.context = context;
+    OutvotedReplica(ReplicaLoop replica, Protocol protocol, AdminRequests admin, StateRepair repair) {
+        this.context = repair.context;
         this.replica = replica;
         this.protocol = protocol;
-        this.applier = applier;
+        this.applier = repair.applier;
         this.admin = admin;
         this.repair = repair;
         this.standing = context.parts().standing;
@@ -89,11 +85,11 @@ final class OutvotedReplica {
         }
         if (protocol.disprovedIndex() > seenDisproof) {
             seenDisproof = protocol.disprovedIndex();
-            disproved = true;
+            disprovedAt = disprovedAt > repair.replacedAt() ? disprovedAt : seenDisproof;
         }
         Outvoted compared = applier.divergence.outvoted();
-        return compared == null && disproved && seenDisproof > repair.replacedAt()
-                ? new Outvoted(applier.divergence.voters(), seenDisproof)
+        return compared == null && disprovedAt > repair.replacedAt()
+                ? new Outvoted(applier.divergence.voters(), disprovedAt)
                 : compared;
     }
 
@@ -136,7 +132,7 @@ final class OutvotedReplica {
             replaceOldSnapshot();
         } else if (!repair.replacing() && applier.divergence.confirmedFrom(differsAt)) {
             repair.abandon();
-            disproved = false;
+            disprovedAt = 0;
             applier.confirmed(differsAt, repair.source(), () -> replica.post(this::returned));
         } else {
             Outvoted found = verdict();
@@ -165,10 +161,14 @@ final class OutvotedReplica {
     /** Until the log marks a snapshot of the right state, a restart would begin with the difference again. */
     private void replaceOldSnapshot() {
         long cleanFrom = standing.cleanFrom();
-        if (!awaitsSnapshot && repair.markedIndex() < cleanFrom && applier.applied() >= cleanFrom) {
-            awaitsSnapshot = true;
+        if (repair.markedIndex() < cleanFrom
+                && applier.applied() >= cleanFrom
+                && context.parts()
+                        .repairPauses
+                        .snapshots
+                        .take(context.parts().node.now())) {
             if (context.votes()) {
-                admin.request(new AdminRequest.TakeSnapshot(), outcome -> awaitsSnapshot = false);
+                admin.request(new AdminRequest.TakeSnapshot(), outcome -> {});
             } else {
                 applier.takeSnapshot();
             }

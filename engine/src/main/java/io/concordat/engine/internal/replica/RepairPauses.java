@@ -16,6 +16,9 @@ final class RepairPauses {
     /** Between its requests for a new snapshot. */
     final GrowingPause wishes = new GrowingPause(FIRST_NANOS);
 
+    /** Between its own snapshots after a repair. */
+    final GrowingPause snapshots = new GrowingPause(FIRST_NANOS);
+
     private final Map<Integer, GrowingPause> granted = new TreeMap<>();
 
     /**

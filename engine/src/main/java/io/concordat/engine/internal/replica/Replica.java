@@ -150,8 +150,8 @@ final class Replica extends ReplicaLoop {
         this.traffic = traffic(keys);
         this.snapshots = new ReplicaSnapshots(
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
-        this.repair = new StateRepair(context, this, applier, gate, progress, snapshots);
-        this.outvoted = new OutvotedReplica(context, this, protocol, applier, admin, repair);
+        this.repair = new StateRepair(context, this, gate, progress, snapshots);
+        this.outvoted = new OutvotedReplica(this, protocol, admin, repair);
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
         this.requests = new ClientRequests(
                 this, context, ticker, new ClientRequests.Handlers(batcher, reads, reporter, proofs, admin));
@@ -238,14 +238,14 @@ final class Replica extends ReplicaLoop {
         peers.open(traffic);
         applier.start();
         ticker.start();
-        new HealthRounds(
-                        this,
-                        context.parts(),
-                        applier,
-                        admin,
-                        outvoted,
-                        (to, own) -> peers.send(traffic, to, own.toMessage(), 0))
-                .start();
+        new HealthRounds(this, context.parts(), applier, admin, this::compareStates).start();
+    }
+
+    private void compareStates() {
+        outvoted.round();
+        applier.divergence.round(
+                (to, own) -> peers.send(traffic, to, own.toMessage(), 0),
+                context.parts().standing.outvoted());
     }
 
     Admission clients() {

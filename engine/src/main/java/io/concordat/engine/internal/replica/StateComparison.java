@@ -120,8 +120,8 @@ final class StateComparison {
     }
 
     /**
-     * The newest own value, and one that the peer is sure to have. That is needed for own structures, which are sampled at
-     * few indexes, and for a peer that differs: it compares the answers of all others at the index that it has sent.
+     * The newest own value, and one that the peer is sure to have. That is needed for own structures, which are sampled
+     * at few indexes, and for a peer that differs: it compares the answers of all others at the index that it has sent.
      */
     synchronized List<Fingerprint> toSend(int to) {
         List<Fingerprint> all = new ArrayList<>(2);

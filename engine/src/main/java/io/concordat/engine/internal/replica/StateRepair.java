@@ -15,16 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the state of an outvoted replica. It fetches a snapshot of the quorum from after the difference, and executes
- * its own log from there. The protocol takes no part, so votes, log and promises stay as they are, and a crash at any
- * step leads back to the old snapshot and the next attempt. Confined to the loop.
+ * Replaces the state of an outvoted replica. It fetches a snapshot of the quorum from after the difference, and
+ * executes its own log from there. The protocol takes no part, so votes, log and promises stay as they are, and a crash
+ * at any step leads back to the old snapshot and the next attempt. Confined to the loop.
  */
 final class StateRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StateRepair.class);
 
-    private final ReplicaContext context;
+    final ReplicaContext context;
+    final Applier applier;
     private final ReplicaLoop replica;
-    private final Applier applier;
+
     private final ApplyGate gate;
     private final DurableProgress log;
     private final ReplicaSnapshots snapshots;
@@ -42,13 +43,12 @@ final class StateRepair {
     StateRepair(
             ReplicaContext context,
             ReplicaLoop replica,
-            Applier applier,
             ApplyGate gate,
             DurableProgress log,
             ReplicaSnapshots snapshots) {
         this.context = context;
         this.replica = replica;
-        this.applier = applier;
+        this.applier = gate.applier;
         this.gate = gate;
         this.log = log;
         this.snapshots = snapshots;

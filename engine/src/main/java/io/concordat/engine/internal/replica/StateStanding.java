@@ -120,7 +120,8 @@ final class StateStanding {
     }
 
     /**
-     * A quorum has had the present state at {@code index} or later. Returns false if a later difference is known by now.
+     * A quorum has had the present state at {@code index} or later. Returns false if a later difference is known by
+     * now.
      *
      * @param newestSnapshot the newest one that may have been taken of a differing state
      */

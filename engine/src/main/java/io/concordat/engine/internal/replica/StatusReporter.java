@@ -154,6 +154,7 @@ final class StatusReporter {
                 .setApplyNanos(counters.applyNanos.sum())
                 .setByzantineReports(context.counters().byzantineReports.sum())
                 .putAllConditions(context.conditions().all())
+                .setDifferedAt(context.parts().standing.differsAt())
                 .setReadyKnown(true)
                 .setRelease(Release.NUMBER)
                 .setChanges(context.parts().node.changes())

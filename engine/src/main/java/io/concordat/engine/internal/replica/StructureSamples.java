@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.runtime.HostRuntime.Clock;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class StructureSamples {
     private volatile boolean busy;
 
     /** How often the state was replaced. */
-    private volatile int replacements;
+    private final AtomicInteger replacements = new AtomicInteger();
 
     private long clusterNanos;
     private long periodicAt;
@@ -64,7 +65,7 @@ final class StructureSamples {
 
     /** A sample of the old state may be under way at the same index. */
     void replaced() {
-        replacements++;
+        replacements.incrementAndGet();
         sampledIndex = 0;
     }
 
@@ -78,11 +79,11 @@ final class StructureSamples {
         sampledIndex = index;
         FrozenGroup frozen = state.get();
         comparison.exists(frozen != null && frozen.own() != null);
-        int replaced = replacements;
+        int replaced = replacements.get();
         if (frozen != null && frozen.own() != null) {
             busy = true;
             hasher.hash(frozen, FrozenGroup::ownChecksum, checksum -> {
-                if (checksum != null && replaced == replacements) {
+                if (checksum != null && replaced == replacements.get()) {
                     comparison.own(index, checksum);
                 }
                 // One pause of the process must not end the comparison for hours, so the estimate grows in steps.

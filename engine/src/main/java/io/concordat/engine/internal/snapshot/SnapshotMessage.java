@@ -51,8 +51,8 @@ public sealed interface SnapshotMessage extends Message {
     /** Asks for the manifest, or for one chunk. */
     record Ask(long index, Hash manifest, int number) implements SnapshotMessage {
         /**
-         * Asks for a snapshot at {@code index} or later that does not exist yet, and so has no hash. Release 0.3 answers
-         * that it is absent.
+         * Asks for a snapshot at {@code index} or later that does not exist yet, and so has no hash. Release 0.3
+         * answers that it is absent.
          */
         public static Ask forNew(long index) {
             return new Ask(index, Hash.ZERO, -1);

@@ -364,25 +364,35 @@ public final class SnapshotStore {
 
         /** The names of the chunks become durable before the manifest, so a manifest never lacks a chunk. */
         void publish(Manifest manifest) throws IOException {
+            if (forAside) {
+                putAside(manifest);
+                return;
+            }
             folder.syncNames();
-            String file = (forAside ? ASIDE : "") + manifest.file();
+            String file = manifest.file();
             replace(file, ManifestFile.encode(manifest));
-            for (String other : forAside ? folder.list() : List.<String>of()) {
-                if (other.startsWith(ASIDE) && !other.equals(file)) {
+            folder.syncNames();
+            synchronized (SnapshotStore.this) {
+                published.put(file, manifest);
+                drafts.remove(this);
+                if (pending != null) {
+                    folder.delete(pending);
+                }
+            }
+        }
+
+        private void putAside(Manifest manifest) throws IOException {
+            String name = ASIDE + manifest.file();
+            folder.syncNames();
+            replace(name, ManifestFile.encode(manifest));
+            for (String other : folder.list()) {
+                if (other.startsWith(ASIDE) && !other.equals(name)) {
                     folder.delete(other);
                 }
             }
             folder.syncNames();
             synchronized (SnapshotStore.this) {
-                if (forAside) {
-                    aside = manifest;
-                } else {
-                    published.put(file, manifest);
-                }
-                drafts.remove(this);
-                if (pending != null) {
-                    folder.delete(pending);
-                }
+                aside = manifest;
             }
         }
 

@@ -21,6 +21,7 @@ public final class Invariants {
     public final ClientInvariants clients;
     public final LockHolders locks;
     public final RateAdmissions rates;
+    public final StateInvariants states;
     public final MachineInvariants machine;
     /** Indexes continue over epochs, so all epochs share the state roots. */
     private final TreeMap<Long, Bytes> roots = new TreeMap<>();
@@ -34,18 +35,18 @@ public final class Invariants {
         machine = new MachineInvariants(checks, model);
         locks = new LockHolders(checks);
         rates = new RateAdmissions(checks, now);
+        states = new StateInvariants(checks);
     }
 
     /** Leaders, quorums and promises count per epoch. Its log begins after {@code boundary}. */
     public ReplicationInvariants replication(long epoch, Roster roster, PromiseRules promises, LogTail boundary) {
-        return epochs.computeIfAbsent(
-                epoch,
-                e -> new ReplicationInvariants(
+        return epochs.computeIfAbsent(epoch, e -> new ReplicationInvariants(
                         checks,
                         roster.voters().stream().map(ClusterMember::node).collect(Collectors.toSet()),
                         promises,
                         boundary,
-                        roots));
+                        roots)
+                .excusingRoots(states::mayDiffer));
     }
 
     /** As {@link ReplicationInvariants#root}, for a state of any epoch. */

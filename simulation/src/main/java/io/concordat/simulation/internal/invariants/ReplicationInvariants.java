@@ -19,12 +19,14 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What must hold of leaders, logs, promises and snapshots in one epoch. Every method gets one fact and checks it. */
 public final class ReplicationInvariants {
+    private LongPredicate excused = index -> false;
     private final Checks checks;
     private final Set<Integer> voters;
     private final int nodes;
@@ -264,8 +266,17 @@ public final class ReplicationInvariants {
         snapshots.put(node, snapshotIndex);
     }
 
+    /** At the indexes of {@code damaged}, the simulator itself has made the states differ. */
+    ReplicationInvariants excusingRoots(LongPredicate damaged) {
+        excused = damaged;
+        return this;
+    }
+
     /** Equal indexes have equal state roots. */
     public void root(int node, long index, Bytes root) {
+        if (excused.test(index)) {
+            return;
+        }
         Bytes known = roots.putIfAbsent(index, root);
         checks.require(
                 known == null || known.equals(root),

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * gets {@code disconnected} exactly once, unless its incarnation ends.
  */
 final class PeerConnection {
+    final boolean comparedSettings;
     private final SimulatedNetwork network;
     private final Side first;
     private final Side second;
@@ -79,7 +80,8 @@ final class PeerConnection {
         }
     }
 
-    PeerConnection(SimulatedNetwork network, NodeEndpoint first, NodeEndpoint second) {
+    PeerConnection(SimulatedNetwork network, NodeEndpoint first, NodeEndpoint second, boolean comparedSettings) {
+        this.comparedSettings = comparedSettings;
         this.network = network;
         this.first = new Side(first);
         this.second = new Side(second);

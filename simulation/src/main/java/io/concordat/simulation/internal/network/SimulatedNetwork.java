@@ -220,7 +220,7 @@ public final class SimulatedNetwork {
             dialLater(a, b, random.between(50, 250) * MILLI);
             return;
         }
-        PeerConnection connection = new PeerConnection(this, one, other);
+        PeerConnection connection = new PeerConnection(this, one, other, admission.comparesSettings(a, b));
         connections.add(connection);
         connection.open();
     }
@@ -254,6 +254,11 @@ public final class SimulatedNetwork {
     /** The handshake between two running nodes. After a refusal they try again. */
     public interface Admission {
         boolean connects(int a, int b);
+
+        /** Whether a handshake compares the files of the two now. */
+        default boolean comparesSettings(int a, int b) {
+            return true;
+        }
     }
 
     /** Sees every frame between replicas when it is sent. */
@@ -291,6 +296,12 @@ public final class SimulatedNetwork {
             clients = clientReceiver;
             open = true;
             network.listening(this);
+        }
+
+        @Override
+        public boolean comparedSettings(int peer) {
+            PeerConnection connection = network.between(node, peer);
+            return connection != null && connection.comparedSettings;
         }
 
         @Override

@@ -1,0 +1,69 @@
+package io.concordat.simulation.internal.invariants;
+
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What must hold for members with other rules than their peers, and for members whose state was damaged. */
+public final class StateInvariants {
+    private final Checks checks;
+
+    // Only looked up: the order of a hash table cannot influence a run.
+    private final Map<Long, Integer> firstBuilds = new HashMap<>();
+
+    private long damagedFrom = Long.MAX_VALUE;
+    private long damagedUntil = Long.MAX_VALUE;
+
+    StateInvariants(Checks checks) {
+        this.checks = checks;
+    }
+
+    /** All replicas execute a command of epoch 0 with the same files. {@code order} is its position. */
+    public void executesInFirstEpoch(int node, long order, int build) {
+        int known = firstBuilds.computeIfAbsent(order, same -> build);
+        checks.require(
+                known == build,
+                "agreed-rules",
+                () -> "node " + node + " executes entry " + CommandPosition.indexOf(order) + " with the files of build "
+                        + build + ", and it was agreed under build " + known);
+    }
+
+    /** The simulator has damaged a state at {@code index}. */
+    public void damaged(long index) {
+        damagedFrom = Math.min(damagedFrom, index);
+    }
+
+    public boolean everDamaged() {
+        return damagedFrom != Long.MAX_VALUE;
+    }
+
+    /** All states after {@code index} must be equal again. */
+    public void repaired(long index) {
+        damagedUntil = index;
+    }
+
+    boolean mayDiffer(long index) {
+        return index >= damagedFrom && index <= damagedUntil;
+    }
+
+    /** No peer, Byzantine or not, can make a member give up a state that is right. */
+    public void outvoted(int node) {
+        checks.require(everDamaged(), "no-false-repair", () -> "node " + node + " gives up a state that is right");
+    }
+
+    /** A member that was outvoted answers nothing from its damaged state. */
+    public void answers(int node, boolean outvotedAndDamaged) {
+        checks.require(
+                !outvotedAndDamaged,
+                "outvoted-answers-nothing",
+                () -> "node " + node
+                        + " answers a query, although it has found that its state differs from a quorum's");
+    }
+
+    public void campaigns(int node, boolean outvoted) {
+        checks.require(
+                !outvoted,
+                "outvoted-does-not-lead",
+                () -> "node " + node + " campaigns, although it has found that its state differs from a quorum's");
+    }
+}

@@ -1,0 +1,203 @@
+package io.concordat.simulation;
+
+import static io.concordat.simulation.ScriptedChanges.plan;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A member with other files or a damaged state, under all invariants of the simulator. */
+class DifferingMembersTest {
+    private static StateDamage damage(SimulatedNode node) {
+        return node.monitor.damage;
+    }
+
+    private static SimulatedNode outvote(ScriptedChanges script, SimulatedNode node) {
+        damage(node).inflict(1);
+        script.until("it is outvoted", damage(node)::outvoted);
+        assertThat(damage(node).present()).isEqualTo(1);
+        return node;
+    }
+
+    private static void awaitRepair(ScriptedChanges script) {
+        script.until("all states are right", () -> script.cluster.nodes.stream()
+                .allMatch(node -> node.intact() && !node.hasDamagedState()));
+    }
+
+    private static void endsEqual(ScriptedChanges script) {
+        awaitRepair(script);
+        script.cluster.invariants.states.repaired(script.cluster.nodes.stream()
+                .mapToLong(node -> script.cluster.invariants.execution.applied(node.number))
+                .max()
+                .orElseThrow());
+        script.heals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aLeaderWithADamagedStateHandsOverAndRepairsItself(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 1);
+        SimulatedNode node = outvote(script, script.leader());
+
+        script.pass(300);
+
+        assertThat(script.leader()).isNotSameAs(node);
+        endsEqual(script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aRestartInIsolationDoesNotMakeAMemberForgetThatItDiffers(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 1);
+        SimulatedNode node = outvote(script, script.cluster.node(2));
+        script.isolate(node, true);
+        script.pass(200);
+
+        node.cutPower();
+        node.start();
+        script.pass(3_000);
+
+        assertThat(damage(node).outvoted()).isTrue();
+        script.isolate(node, false);
+        endsEqual(script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void anOutvotedMemberTakesTheBaseOfTheNextEpochFromTheOthers(String protocol) {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan(protocol), 1);
+        SimulatedNode node = outvote(script, script.cluster.node(2));
+
+        script.renew();
+        script.until("it runs in the next epoch", () -> node.runsIn(1));
+
+        assertThat(damage(node).present()).isZero();
+        endsEqual(script);
+    }
+
+    /** Node 3 has another build of the machine of {@code group} in epoch 0. */
+    private static ScriptedChanges withOtherBuildAtThird(String protocol, int group) {
+        return new ScriptedChanges(
+                plan(protocol),
+                cluster -> cluster.changes.groups() == 2 && !cluster.changes.idleGroups(),
+                cluster -> cluster.node(3).files.keep(cluster.first().withGroup(Configurations.group(group, 1, 0))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aMemberThatMissedAnEditExecutesNothingOfTheFirstEpoch(String protocol) {
+        ScriptedChanges script = withOtherBuildAtThird(protocol, 0);
+        script.pass(500);
+        script.cluster.node(3).crash();
+        script.renew();
+
+        script.cluster.node(3).start();
+
+        script.until("it runs in the next epoch", () -> script.cluster.node(3).runsIn(1));
+    }
+
+    /** Group 0 enters epoch 1, and the node that is first to do so stops before group 1 has followed. */
+    private static SimulatedNode stopOneBetweenTheGroups(ScriptedChanges script) {
+        List<SimulatedNode> stopped = new ArrayList<>();
+        script.atFirst(HandoverStep.SWITCHING, node -> {
+            stopped.add(node);
+            script.isolate(node, true);
+        });
+        CompletableFuture<?> unused = script.administrator.renew(ScriptedChanges.TIMEOUT);
+        script.until("a node has stopped", () -> !stopped.isEmpty());
+        stopped.get(0).crash();
+        return stopped.get(0);
+    }
+
+    @Test
+    void aGroupThatIsStillInTheFirstEpochWaitsRatherThanUseAMemberWithOtherRules() {
+        ScriptedChanges script = withOtherBuildAtThird("raft", 1);
+        script.pass(1_000);
+        script.cluster.node(3).crash();
+        SimulatedNode stopped = stopOneBetweenTheGroups(script);
+
+        script.cluster.node(3).start();
+        script.pass(3_000);
+
+        assertThat(script.cluster.invariants.checks.violations()).isEmpty();
+        assertThat(script.cluster.invariantsOf(1).execution.applied(3))
+                .as("only the entry with the configuration")
+                .isOne();
+        script.isolate(stopped, false);
+        stopped.start();
+        script.until(
+                "both groups run in the next epoch",
+                () -> script.cluster.node(3).runsIn(1));
+    }
+
+    @Test
+    void aGroupEndsTheFirstEpochWithAMemberThatReturnsWithTheSameRules() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 2);
+        SimulatedNode away = script.cluster.node(3);
+        away.crash();
+        script.pass(2_000);
+        SimulatedNode stopped = stopOneBetweenTheGroups(script);
+        script.pass(500);
+
+        away.start();
+
+        script.until("both groups run in the next epoch", () -> away.runsIn(1));
+        script.isolate(stopped, false);
+        stopped.start();
+        script.heals();
+    }
+
+    @Test
+    void aLearnerRepairsItselfToo() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 1);
+        int learner = script.addLearner();
+        script.until("it runs", () -> script.cluster
+                .find(learner)
+                .filter(node -> node.runsIn(1))
+                .isPresent());
+
+        StateDamage damage = damage(script.cluster.node(learner));
+
+        damage.inflict(1);
+        script.until("its state is damaged", () -> damage.present() == 1);
+
+        endsEqual(script);
+    }
+
+    @Test
+    void withoutAQuorumOfEqualStatesNothingIsReplacedAndTheGroupGoesOn() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 1);
+        script.cluster.nodes.forEach(node -> damage(node).inflict(node.number));
+        script.pass(3_500);
+        long before = script.cluster.invariants.execution.clusterTime();
+
+        script.until("commands are executed", () -> script.cluster.invariants.execution.clusterTime() > before);
+
+        assertThat(script.cluster.nodes)
+                .allMatch(node ->
+                        damage(node).present() == node.number && !damage(node).outvoted());
+    }
+
+    @Test
+    void aMemberThatWasWipedCopiesNeitherSideOfADispute() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 1);
+        script.renew();
+        SimulatedNode third = script.cluster.node(3);
+        script.until("it runs", () -> third.runsIn(1));
+        third.crash();
+        damage(script.cluster.node(1)).inflict(1);
+        script.pass(4_000);
+        third.disk.wipe();
+        third.lostState();
+
+        third.start();
+        script.pass(5_000);
+
+        assertThat(third.runsIn(1)).isFalse();
+        assertThat(damage(script.cluster.node(2)).outvoted()).isFalse();
+    }
+}
