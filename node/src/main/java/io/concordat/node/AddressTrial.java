@@ -32,8 +32,8 @@ record AddressTrial(ClusterMember now, Settings own) {
         }
         InetAddress target = reachable(moved);
         // The ports that the node has now are not opened again, unless it listens on another interface.
-        boolean sameInterface =
-                own.values().containsKey("listen") || addresses(now.host()).contains(target);
+        boolean sameInterface = own.values().containsKey("listen")
+                || addresses(now.host()).stream().anyMatch(each -> each.isAnyLocalAddress() || each.equals(target));
         if (sameInterface && now.peerPort() == moved.peerPort() && now.clientPort() == moved.clientPort()) {
             return;
         }
@@ -112,7 +112,8 @@ record AddressTrial(ClusterMember now, Settings own) {
         }
     }
 
-    private static void open(InetAddress address, int port) throws IOException {
+    /** Synchronized, or two trials could find each other's sockets. */
+    private static synchronized void open(InetAddress address, int port) throws IOException {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(address, port));
         }

@@ -128,11 +128,12 @@ final class Forming implements AutoCloseable {
     }
 
     private String withAdvice(String reasons) {
+        Peer self = plan.self();
         return reasons.contains(SecretHolder.REVOKED)
-                ? reasons + ". An administrator admits this node with `concordat member replace "
-                        + plan.self().name()
-                        + "`, or a further member with `concordat member add`. Then run `concordat join TOKEN "
-                        + directory.home() + "` here"
+                ? reasons + ". An administrator admits this node with `concordat member replace " + self.name()
+                        + "`, or as a further member with `concordat member add --promote --name " + self.name()
+                        + " --host " + self.address() + "`. Then run `concordat join TOKEN " + directory.home()
+                        + "` here"
                 : reasons;
     }
 

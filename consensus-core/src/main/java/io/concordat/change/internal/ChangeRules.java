@@ -6,6 +6,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
+import io.concordat.error.internal.Advice;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,8 +61,10 @@ public final class ChangeRules {
             }
         }
         if (roster.byzantine() && roster.voters().size() < LEAST_BYZANTINE_VOTERS) {
-            return "pbft needs at least " + LEAST_BYZANTINE_VOTERS + " voters, and there would be "
-                    + roster.voters().size();
+            return Advice.with(
+                    "pbft needs at least " + LEAST_BYZANTINE_VOTERS + " voters, and there would be "
+                            + roster.voters().size(),
+                    present.byzantine() ? "Use `concordat member replace`, which also works for a lost member." : "");
         }
         if (roster.byzantine() && next.clients().stream().anyMatch(EnrolledClient::isOfSecret)) {
             return "pbft cannot keep the key '" + EnrolledClient.SECRET
