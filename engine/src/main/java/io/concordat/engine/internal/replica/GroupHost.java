@@ -5,6 +5,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.config.Membership;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.epoch.EpochExchange;
@@ -189,9 +190,11 @@ public final class GroupHost {
                 && newest.roster().member(self).isEmpty()
                 && !parts.conditions.holds(Condition.REMOVED)) {
             LOG.warn(
-                    "group {}: node {} was removed from the cluster. Stop it when the change has returned",
+                    "group {}: node {} was removed from the cluster. Stop it when the change has returned. To bring"
+                            + " its machine back, empty the directory; then start it with its peers and secret, or use"
+                            + " `concordat member add` and `concordat join`",
                     parts.name,
-                    self);
+                    MemberNames.shown(known, self));
             parts.conditions.raise(Condition.REMOVED, "it is no member in epoch " + newest.epoch());
             parts.conditions.clear(Condition.JOINING);
         }

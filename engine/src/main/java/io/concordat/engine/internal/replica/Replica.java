@@ -5,6 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Envelope;
 import io.concordat.engine.HostSetup;
@@ -547,7 +548,12 @@ final class Replica extends ReplicaLoop {
         String term = context.everyMember() ? "view" : "term";
         String group = context.group().name();
         if (change.leader() != 0) {
-            LOG.info("group {}: node {} leads {} {}", group, change.leader(), term, change.term());
+            String leader = context.history()
+                    .roster()
+                    .member(change.leader())
+                    .map(MemberNames::shown)
+                    .orElse(Integer.toString(change.leader()));
+            LOG.info("group {}: node {} leads {} {}", group, leader, term, change.term());
         } else if (!change.reason().isEmpty()) {
             LOG.info(
                     "group {}: this node has left {} {} and asks for another leader: {}",
