@@ -103,6 +103,8 @@ public final class Lineage {
                 }
                 live();
             }
+            change(next -> withGroup(withLocks(next)));
+            use();
         } catch (IOException | MalformedException e) {
             world.checks.violated("restore-succeeds", e.toString());
         } catch (Surroundings.Violated e) {
@@ -122,7 +124,6 @@ public final class Lineage {
 
     private void live() throws IOException, MalformedException {
         cluster.members.forEach(Member::start);
-        locks.newCluster();
         use();
         for (int steps = (int) random.between(2, 5); steps > 0; steps--) {
             switch (random.below(7)) {
@@ -276,6 +277,7 @@ public final class Lineage {
         }
         cluster = new Generation(world, number, wanted);
         cluster.continueFrom(states, floor);
+        locks.newCluster(floor);
     }
 
     private <T> T any(List<T> list) {

@@ -18,6 +18,7 @@ final class LockUsers {
 
     private final Surroundings world;
     private final Map<Integer, Long> highestFence = new HashMap<>();
+    private long floor;
     private int names;
 
     LockUsers(Surroundings world) {
@@ -29,7 +30,9 @@ final class LockUsers {
         acquire(cluster.program(group), group, "lock-" + names++, Duration.ZERO);
     }
 
-    void newCluster() {
+    /** {@code newFloor}: the lost cluster may have given out any fence up to it. */
+    void newCluster(long newFloor) {
+        floor = newFloor;
         names = 0;
     }
 
@@ -38,11 +41,11 @@ final class LockUsers {
         HeldLock held = world.served(
                 "the free lock " + name,
                 () -> locks.acquireAsync(LockRequest.exclusive(name).as("main").within(wait)));
-        long highest = highestFence.getOrDefault(group, 0L);
+        long highest = Math.max(floor, highestFence.getOrDefault(group, 0L));
         world.require(
                 held.fence() > highest,
                 "fences-never-repeat",
-                () -> "group " + group + " gives the fence " + held.fence() + " after " + highest);
+                () -> "group " + group + " gives the fence " + held.fence() + ", which is not above " + highest);
         highestFence.put(group, held.fence());
         return held;
     }

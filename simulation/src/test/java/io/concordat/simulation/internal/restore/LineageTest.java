@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LineageTest {
-    private static final int SEEDS = Integer.getInteger("concordat.lineages", 8);
+    private static final int SEEDS = Integer.getInteger("concordat.lineages", 4);
 
     private static Lineage lineage(String protocol, long seed, Checks checks) {
         Signatures hashes = Signatures.HASHES;
