@@ -80,6 +80,9 @@ public final class ClusterClient implements AutoCloseable {
     /** The newest log index that enough nodes have confirmed. */
     private long provedIndex;
 
+    /** The same answers would close the connections again, before the members have told their limits. */
+    private boolean holdsRequests;
+
     private boolean closed;
     /** The client is about to close, so it opens no further session. */
     boolean leaving;
@@ -502,6 +505,9 @@ public final class ClusterClient implements AutoCloseable {
     /** A connection to the presumed leader, or null while there is none. Sessions are pumped when there is one. */
     @Nullable
     Connection leader() {
+        if (holdsRequests) {
+            return null;
+        }
         if (follower != null) {
             follower.waiting();
         }
@@ -634,9 +640,28 @@ public final class ClusterClient implements AutoCloseable {
         if (rejections.size() == voters
                 || (rejections.size() >= voters - setup.toleratedFaults() && errors.allFailed())) {
             Rejection first = rejections.values().iterator().next();
+            if (known != null && first.code == ErrorCode.MALFORMED) {
+                endUnlessLimitsChanged(first);
+                return;
+            }
             boolean revocable = known != null && first.code == ErrorCode.WRONG_IDENTITY;
             String cause = revocable ? "; if this client's key was revoked, ask an administrator for a new one" : "";
             endAll(first.code, errors.withAdvice(first.message + cause));
+        }
+    }
+
+    /** Answers that are too long for this client may be within the limits of a later epoch. */
+    private void endUnlessLimitsChanged(Rejection why) {
+        if (!holdsRequests) {
+            holdsRequests = true;
+            EpochHistory before = history();
+            Futures.whenDone(refreshLimits(), () -> {
+                holdsRequests = false;
+                if (history() == before) {
+                    endAll(why.code, errors.withAdvice(why.message));
+                }
+                pump();
+            });
         }
     }
 

@@ -117,6 +117,21 @@ class ChangedLimitsTest {
     }
 
     @Test
+    void anAnswerThatIsTooLongFailsOnlyIfNoLaterEpochAllowsIt() {
+        ChangingNodes nodes = new ChangingNodes("raft", 1);
+        ClusterClient client = nodes.client();
+        nodes.answersAreTooLong = true;
+        CompletableFuture<Outcome> before = client.query(Bytes.EMPTY, LONG);
+        nodes.run(SOON);
+        assertRefused(before, "MALFORMED");
+
+        nodes.handOver(next -> next.withSetting("limits.client-frame-bytes", "3MiB"));
+        CompletableFuture<Outcome> after = client.query(Bytes.EMPTY, LONG);
+        nodes.run(SOON);
+        assertThat(after).isCompletedWithValue(reply("read at the leader"));
+    }
+
+    @Test
     void aSentCommandThatNoLongerFitsIsUnknownAndNeverSentAgain() {
         ChangingNodes nodes = new ChangingNodes("raft", 3);
         ClientSession session = open(nodes, ofMinutes(1));

@@ -67,6 +67,9 @@ final class ChangingNodes {
     /** Whether commands are executed without a reply. */
     boolean withholdsReplies;
 
+    /** Whether the client's transport rejects the answers to queries. It ends when the client fetches epochs. */
+    boolean answersAreTooLong;
+
     boolean losesChanges;
     boolean settles = true;
 
@@ -183,7 +186,9 @@ final class ChangingNodes {
                 Arrived what = network.next();
                 received.add(what);
                 try {
-                    if (!node(what.node()).silent) {
+                    if (answersAreTooLong && what.frame().kind() == Frame.Kind.QUERY) {
+                        what.wire().cut("MALFORMED");
+                    } else if (!node(what.node()).silent) {
                         answer(what);
                     }
                 } catch (MalformedException e) {
@@ -261,6 +266,7 @@ final class ChangingNodes {
         if (node.oldRelease) {
             throw new AssertionError("a node of an old release closes the connection");
         }
+        answersAreTooLong &= request.getOperation() != NodeOperations.EPOCHS;
         ByteReader in = new ByteReader(what.frame().joinedPayload());
         ClientWire.AdminReply.Builder reply =
                 ClientWire.AdminReply.newBuilder().setId(request.getId()).setEpoch(epochOf(number));

@@ -86,10 +86,14 @@ final class FakeNodes implements ClientDialer {
         }
 
         void cut() {
+            cut("CONNECTION_LOST");
+        }
+
+        void cut(String code) {
             if (!closed) {
                 closed = true;
                 arrived.removeIf(a -> a.wire == this);
-                runtime.later(LATENCY, () -> listener.closed("CONNECTION_LOST", "cut"));
+                runtime.later(LATENCY, () -> listener.closed(code, "cut"));
             }
         }
     }
