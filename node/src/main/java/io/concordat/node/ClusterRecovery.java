@@ -21,13 +21,10 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
-import io.concordat.remote.ClusterStatus;
-import io.concordat.remote.ConcordatClient;
 import io.concordat.storage.StoppedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +45,6 @@ import org.jspecify.annotations.Nullable;
  * directory. If the process dies meanwhile, a second run finishes the work. Not thread-safe.
  */
 public final class ClusterRecovery {
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
-
     private final Path home;
     private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
     private @Nullable Path secret;
@@ -120,7 +115,7 @@ public final class ClusterRecovery {
     }
 
     private void prepare(NodeDirectory directory, StoppedDirectory data, HomeSwap swap) throws IOException {
-        requireNoQuorum();
+        requireNoQuorum(directory);
         ClusterFile first = directory.epochs().first();
         ReplayedNode survivor;
         try (Disk disk = data.read(first.id(), directory.own().node())) {
@@ -171,15 +166,8 @@ public final class ClusterRecovery {
     }
 
     /** Beside a cluster that works, a recovered one would give each lock a second holder. */
-    private void requireNoQuorum() {
-        boolean available;
-        try (ConcordatClient client = ConcordatClient.connect(home.resolve(ClientFile.NAME))) {
-            ClusterStatus status = client.status(STATUS_TIMEOUT).join();
-            available = status.groups().stream().anyMatch(group -> status.leader(group) != 0);
-        } catch (IllegalArgumentException noUsableIdentity) {
-            return;
-        }
-        if (available) {
+    private static void requireNoQuorum(NodeDirectory directory) {
+        if (OtherMembers.haveQuorum(directory)) {
             throw ConfigRefused.usage(
                     "the other members are running and have a quorum, so a recovery would make a second cluster;"
                             + " nothing was changed",

@@ -3,6 +3,7 @@ package io.concordat.cli.lock;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
+import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand.ClientCommand;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.error.ErrorCode;
@@ -111,8 +112,10 @@ abstract class LockRun extends ClientCommand {
     private int child(List<Bytes> command, HeldLock held) throws InterruptedException {
         Map<String, String> variables =
                 Map.of("CONCORDAT_FENCE", Long.toString(held.fence()), "CONCORDAT_LOCK", held.name());
-        // The cluster may have granted less than --ttl.
         Duration lease = held.ttl();
+        if (lease.compareTo(ttl) < 0) {
+            Output.say("note: the lease is " + lease.toSeconds() + " s, half of limits.session-life-seconds.");
+        }
         int status;
         try (CaughtSignals signals = new CaughtSignals(ProcessTree.sharesOurGroup());
                 ProcessTree tree = new ProcessTree(command, variables)) {

@@ -61,6 +61,14 @@ class LockCommandsTest {
                         .exits(0)
                         .object())
                 .containsEntry("ttlMillis", 60_000L);
+        for (String beyondTheSession : List.of(
+                "renew x --ttl 2h --session " + session,
+                "acquire x --ttl 2h --session " + session,
+                "acquire y --ttl 800h")) {
+            assertThat(cluster.json("lock " + beyondTheSession).exits(2).error())
+                    .asString()
+                    .contains("limits.session-life-seconds");
+        }
         for (int i = 0; i < 2; i++) {
             assertThat(cluster.json("lock release x --session " + session)
                             .exits(0)
