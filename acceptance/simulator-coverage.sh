@@ -2,8 +2,8 @@
 # Ordinary seeds of `concordat sim` reach the rare paths that simulator-paths.txt names: 240 seeds of Raft, 120 of PBFT and 120 beside
 # a Byzantine member run under JaCoCo, with all faults and changes. They run in rounds, and end when every path has run.
 . "$(dirname "$0")/lib.sh"
-needs mvn
-SEEDS=$(scaled 120 10)
+needs mvn jar
+SEEDS=$(scaled 120 4)
 ROUND=20
 JACOCO=0.8.13
 PATHS="$ROOT/acceptance/simulator-paths.txt"
@@ -12,9 +12,14 @@ for artifact in "agent:$JACOCO:jar:runtime" "cli:$JACOCO:jar:nodeps"; do
   (cd "$ROOT" && mvn -B -q -N dependency:copy -Dartifact="org.jacoco:org.jacoco.$artifact" -DoutputDirectory="$WORK") >&2 || exit 1
 done
 program_classpath
-CLASSES=()
+# Only the project's own classes: its jars also hold libraries.
+mkdir -p "$WORK/classes/io"
 while read -r entry; do
-  [[ -d $entry || ${entry##*/} == concordat-*.jar ]] && CLASSES+=(--classfiles "$entry")
+  if [ -d "$entry/io/concordat" ]; then
+    cp -r "$entry/io/concordat" "$WORK/classes/io"
+  elif [[ ${entry##*/} == concordat-*.jar ]]; then
+    (cd "$WORK/classes" && jar xf "$entry" io/concordat) || exit 1
+  fi
 done < <(tr : '\n' <<< "$PROGRAM_CLASSPATH")
 
 run() {
@@ -23,27 +28,30 @@ run() {
     "$CONCORDAT" sim --seeds "$1..$2" --faults all,changes --sim-time 10s --shrink 0s -o json "${@:3}"
 }
 
-# $STATE/lines has "io/concordat/…/Name.java NUMBER INSTRUCTIONS-THAT-NEVER-RAN" for each line with code.
+# $STATE/lines has "io/concordat/…/Name.java NUMBER MISSED COVERED" for each line with code; the last two count instructions.
 report() {
-  java -jar "$WORK/org.jacoco.cli-$JACOCO-nodeps.jar" report "$STATE/seeds.exec" "${CLASSES[@]}" --xml "$STATE/coverage.xml" --quiet >&2 || exit 1
+  java -jar "$WORK/org.jacoco.cli-$JACOCO-nodeps.jar" report "$STATE/seeds.exec" --classfiles "$WORK/classes" --xml "$STATE/coverage.xml" --quiet >&2 || exit 1
   tr '<' '\n' < "$STATE/coverage.xml" | awk -F'"' '
     /^package name/ { package = $2 }
     /^sourcefile name/ { file = $2 }
-    /^line nr/ { print package "/" file, $2, $4 }' > "$STATE/lines"
+    /^line nr/ { print package "/" file, $2, $4, $6 }' > "$STATE/lines"
 }
 
 # Prints the paths that have not run, with the reason.
 missing() {
-  local file text source numbers
-  while read -r file text; do
+  local row file text source numbers
+  while read -r row text; do
+    file=${row#"~"}
     source=$(ls "$ROOT"/*/src/main/java/io/concordat/"$file".java 2> /dev/null)
     numbers=$(grep -nF -- "$text" "${source:-/dev/null}" | cut -d: -f1)
     if [ "$(wc -w <<< "$numbers")" != 1 ]; then
       echo "$file: not exactly one line has: $text"
-    elif [ "$(awk -v f="io/concordat/$file.java" -v n="$numbers" '$1 == f && $2 >= n { print $3; exit }' "$STATE/lines")" != 0 ]; then
+    elif ! awk -v f="io/concordat/$file.java" -v n="$numbers" -v partly="${row%"$file"}" '
+      $1 == f && $2 >= n { ran = $4 > 0 && (partly || $3 == 0); exit }
+      END { exit !ran }' "$STATE/lines"; then
       echo "$file:$numbers has not run: $text"
     fi
-  done < <(grep '^[a-z]' "$PATHS")
+  done < <(grep '^[a-z~]' "$PATHS")
 }
 
 for ((first = 1; first <= SEEDS; first += ROUND)); do
@@ -60,4 +68,4 @@ for ((first = 1; first <= SEEDS; first += ROUND)); do
 done
 cat "$STATE/missing" >&2
 expect "every path has run" test ! -s "$STATE/missing"
-finish "{\"seeds\":$((4 * last)),\"paths\":$(grep -c '^[a-z]' "$PATHS"),\"missing\":$(wc -l < "$STATE/missing")}"
+finish "{\"seeds\":$((4 * last)),\"paths\":$(grep -c '^[a-z~]' "$PATHS"),\"missing\":$(wc -l < "$STATE/missing")}"

@@ -56,6 +56,7 @@ final class SimulatedNode {
     private Incarnation incarnation;
     private @Nullable SimulatedEpochHost epochs;
     private @Nullable ReplicaHost host;
+    private @Nullable Runnable ifStoreIsNewer;
     private boolean mayFail;
     private boolean destroyed;
     private boolean lossAsLearner;
@@ -261,9 +262,12 @@ final class SimulatedNode {
             epochs = parts;
             host = ReplicaHost.start(parts.newest(), parts);
             open.opened();
+            ifStoreIsNewer = null;
         } catch (IOException | StartRefused e) {
             if (mayFail) {
                 restartLater(100_000_000, 2_000_000_000);
+            } else if (lacksCheckpoint(e) && ifStoreIsNewer != null) {
+                world.time.after(0, null, Activity.CONTROL, ifStoreIsNewer);
             } else if (!disk.isCorrupt() && !disk.faults().full && !refusesUpgrade(e)) {
                 world.invariants.checks.violated("node-starts", name() + " refuses to start: " + e.getMessage());
             }
@@ -273,6 +277,15 @@ final class SimulatedNode {
             next.end();
             monitors.forEach(ReplicaMonitor::ended);
         }
+    }
+
+    /** The disk is an older copy. A durable store is not on it, and may have deleted the checkpoints that it names. */
+    void olderThanItsStore(Runnable ifRefused) {
+        ifStoreIsNewer = ifRefused;
+    }
+
+    private static boolean lacksCheckpoint(Exception refusal) {
+        return String.valueOf(refusal.getMessage()).contains("the durable store lacks the checkpoint");
     }
 
     private boolean refusesUpgrade(Exception e) {

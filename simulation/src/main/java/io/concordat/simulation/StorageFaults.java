@@ -173,6 +173,8 @@ final class StorageFaults {
     void restore(SimulatedNode node, SimulatedDisk.Image image, boolean byFile) {
         node.crash();
         node.disk.restore(image, byFile);
+        // The refusal tells the operator to wipe the node.
+        node.olderThanItsStore(() -> replace(node));
         stateLost(node);
     }
 

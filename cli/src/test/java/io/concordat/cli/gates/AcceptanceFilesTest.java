@@ -56,7 +56,7 @@ class AcceptanceFilesTest {
                 .filteredOn(row -> !row.isEmpty() && !row.startsWith("#"))
                 .isNotEmpty()
                 .allSatisfy(row -> {
-                    String[] fileAndText = row.split(" ", 2);
+                    String[] fileAndText = row.replaceFirst("^~", "").split(" ", 2);
                     assertThat(sources.stream()
                                     .filter(file -> file.endsWith("main/java/io/concordat/" + fileAndText[0] + ".java"))
                                     .flatMap(file -> SourceTree.read(file).lines()))
