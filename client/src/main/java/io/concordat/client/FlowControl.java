@@ -37,7 +37,7 @@ final class FlowControl {
     }
 
     void use(Limits limits) {
-        most = BATCHES_IN_FLIGHT * limits.batchBytes();
+        most = (long) BATCHES_IN_FLIGHT * limits.batchBytes();
     }
 
     /** Whether {@code session} may send a bundle now. If not, it is pumped when its turn comes. */

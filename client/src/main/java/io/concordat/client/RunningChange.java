@@ -9,6 +9,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
@@ -17,6 +18,7 @@ import io.concordat.client.IdempotentRequests.FrameFactory;
 import io.concordat.client.Messages.Answer;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,8 +110,11 @@ final class RunningChange {
         if (certain != null) {
             result.completeExceptionally(new ClientException(
                     ErrorCode.TIMEOUT,
-                    "epoch " + certain.epoch() + " is decided, but was not seen in force. Keep all members running: "
-                            + ClientException.of(cause).reason()));
+                    Advice.with(
+                            "epoch " + certain.epoch()
+                                    + " is decided, but was not seen in force. Keep all members running: "
+                                    + Advice.without(ClientException.of(cause).reason()),
+                            LocalOverrides.WAY_OUT)));
         } else if (submitted.stream().anyMatch(each -> each.epoch() > client.epoch())) {
             result.completeExceptionally(new ClientException(
                     ErrorCode.TIMEOUT,
@@ -252,7 +257,9 @@ final class RunningChange {
             } else if (failure.isFinal()) {
                 fail(failure);
             } else {
-                again(new ClientException(ErrorCode.NO_QUORUM, "group 0 executes nothing: " + failure.reason()));
+                again(new ClientException(
+                        ErrorCode.NO_QUORUM,
+                        Advice.with("group 0 executes nothing: " + failure.reason(), LocalOverrides.WAY_OUT)));
             }
         });
     }
@@ -262,7 +269,8 @@ final class RunningChange {
         long by = Math.min(deadline, client.now() + 3 * client.setup.timeouts().attempt());
         CompletableFuture<Answer> asked = client.ask(new IdempotentRequests.Request(0, by, bundle, true));
         Futures.whenDone(result, () -> asked.cancel(false));
-        lastObstacle = new ClientException(ErrorCode.NO_QUORUM, "group 0 has not answered in time");
+        lastObstacle = new ClientException(
+                ErrorCode.NO_QUORUM, Advice.with("group 0 has not answered in time", LocalOverrides.WAY_OUT));
         then(
                 asked.thenAccept(answer ->
                                 ((Answer.QueryAnswer) answer).failure().orThrow())

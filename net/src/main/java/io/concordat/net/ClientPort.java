@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /** The port for clients and administrators; counts connections in total and per key. Thread-safe. */
 final class ClientPort implements PortRole {
+    /** Beyond limits.connections, so that clients cannot keep out the administrator who would raise that limit. */
+    private static final int SPARE_FOR_ADMINISTRATORS = 8;
+
     private final Endpoint endpoint;
     private final ClientReceiver receiver;
     private final Budget outbound;
@@ -84,7 +87,7 @@ final class ClientPort implements PortRole {
             if (refusal != null) {
                 return refusal;
             }
-            String reached = reachedLimit(key);
+            String reached = reachedLimit(key, admin(theirs, key));
             if (reached != null) {
                 return new RejectReason(ErrorCode.BUSY, "no more connections: " + reached);
             }
@@ -147,14 +150,15 @@ final class ClientPort implements PortRole {
         return clients.size();
     }
 
-    private synchronized @Nullable String reachedLimit(Bytes key) {
+    private synchronized @Nullable String reachedLimit(Bytes key, boolean admin) {
         KeyUsage of = keys.get(key);
         if (of != null && of.connections >= endpoint.limits().connectionsPerClient()) {
             return "this key has reached limits.connections-per-client = " + of.connections;
         }
-        return clients.size() < endpoint.limits().connections()
+        return clients.size() < endpoint.limits().connections() + (admin ? SPARE_FOR_ADMINISTRATORS : 0)
                 ? null
-                : "the node has reached limits.connections = " + clients.size();
+                : "the node has reached limits.connections = "
+                        + endpoint.limits().connections();
     }
 
     private synchronized ClientChannel enter(ChannelHandlerContext ctx, Bytes key, Hello theirs) {
@@ -181,6 +185,7 @@ final class ClientPort implements PortRole {
     /** One client's connection, after the hello. */
     static final class ClientChannel extends ChannelInboundHandlerAdapter implements ClientConnection {
         private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
+
         private static final Set<Frame.Kind> REQUESTS = Collections.unmodifiableSet(
                 EnumSet.of(Frame.Kind.BUNDLE, Frame.Kind.QUERY, Frame.Kind.STATUS, Frame.Kind.ADMIN, Frame.Kind.PROOF));
 

@@ -118,6 +118,20 @@ class ChangingClientsTest {
     }
 
     @Test
+    void anAdministratorConnectsAlthoughClientsHaveReachedTheLimit() throws Exception {
+        try (ChangingCluster cluster = new ChangingCluster(false, "raft", 1)) {
+            Member node = cluster.node(1).start(cluster.at(0));
+            node.transport.follow(cluster.at(0), Limits.DEFAULTS.with(Map.of("connections", 1)));
+            NettyDialer client = cluster.client(cluster.first.client, false);
+            dial(client, 1).await("opened");
+
+            assertThat(dial(client, 1).next()).isEqualTo(new Report("closed", "BUSY"));
+            assertThat(dial(cluster.client(cluster.first.admin, true), 1).next().what())
+                    .isEqualTo("opened");
+        }
+    }
+
+    @Test
     void newLimitsApplyToOpenConnectionsAndToTheNextOnes() throws Exception {
         try (ChangingCluster cluster = new ChangingCluster(false, "raft", 1)) {
             Member node = cluster.node(1).start(cluster.at(0));

@@ -5,6 +5,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
@@ -77,11 +78,12 @@ record FirstEpochFile(ClusterFile first, String accepted) {
         if (edited != null) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_CONFIGURATION,
-                    ClusterFile.NAME + " was edited (" + edited + "), but the cluster has changed while it ran and is"
-                            + " in epoch " + newest.epoch() + ". The edit would have no effect",
+                    Advice.with(
+                            ClusterFile.NAME + " was edited (" + edited + "), but the cluster has changed while it ran"
+                                    + " and is in epoch " + newest.epoch() + ". The edit would have no effect",
+                            LocalOverrides.wayOutOf(edited)),
                     "the file as it was, which data/" + NAME + " shows; only addresses may differ. Then use"
-                            + " `concordat config set`, `concordat client` or `concordat member`. "
-                            + LocalOverrides.WAY_OUT);
+                            + " `concordat config set`, `concordat client` or `concordat member`");
         }
         return new FirstEpochFile(first, fingerprint(now));
     }

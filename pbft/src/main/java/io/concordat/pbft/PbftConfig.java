@@ -65,7 +65,7 @@ record PbftConfig(
                 every,
                 2 * every,
                 OPEN,
-                2 * limits.batchBytes() + (64 << 10),
+                (int) Math.min(2L * limits.batchBytes() + (64 << 10), 1 << 30),
                 settings.bytes("snapshot.trailing-log", "256MiB"));
     }
 

@@ -4,6 +4,8 @@ import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.HeartbeatReply;
 import io.concordat.raft.RaftMessage.PreVoteReply;
 import io.concordat.raft.RaftMessage.VoteReply;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The election timeout of one replica. If it stayed below the round trip or the time of a sync, the group could elect
@@ -23,6 +25,8 @@ final class ElectionTimeout {
     private static final long UNSET = Long.MIN_VALUE;
 
     private final long configured;
+    private final Map<Integer, Long> answeredRounds = new TreeMap<>();
+    private final Map<Integer, Long> answeredTerms = new TreeMap<>();
     private long nanos;
 
     /** What has run out of time since the timeout last changed. */
@@ -64,14 +68,25 @@ final class ElectionTimeout {
         watchedSince = UNSET;
     }
 
-    void received(RaftMessage message) {
-        boolean answer =
-                message instanceof VoteReply || message instanceof HeartbeatReply || message instanceof AppendReply;
-        if (message instanceof PreVoteReply reply
-                ? rounds.contains(reply.round())
-                : answer && terms.contains(message.term())) {
+    void received(int sender, RaftMessage message) {
+        boolean late;
+        if (message instanceof PreVoteReply reply) {
+            late = isFirst(answeredRounds, sender, reply.round()) && rounds.contains(reply.round());
+        } else if (message instanceof VoteReply) {
+            late = isFirst(answeredTerms, sender, message.term()) && terms.contains(message.term());
+        } else {
+            late = (message instanceof HeartbeatReply || message instanceof AppendReply)
+                    && terms.contains(message.term());
+        }
+        if (late) {
             grow();
         }
+    }
+
+    /** A candidate repeats its question, so a member that has answered in time may answer again afterwards. */
+    private static boolean isFirst(Map<Integer, Long> answered, int sender, long number) {
+        Long before = answered.put(sender, number);
+        return before == null || before != number;
     }
 
     void written(long tookNanos) {

@@ -322,6 +322,7 @@ final class Leader implements RoleState {
     /** Commits entries as soon as {@link CommitRule} allows it. */
     private void advanceCommit() {
         RaftLog log = core.log;
+        heartbeatAt = Math.min(heartbeatAt, core.now() + core.config.promptNanos()); // it carries the commit index
         long before = log.commit();
         long[] synced = new long[voters.size()];
         for (int i = 0; i < synced.length; i++) {

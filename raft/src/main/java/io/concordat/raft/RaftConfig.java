@@ -36,6 +36,7 @@ record RaftConfig(
      */
     static final long FROM_RESERVE_BYTES = 4 << 20;
 
+    private static final long PROMPT_NANOS = 100_000_000;
     private static final long MILLION = 1_000_000;
 
     static RaftConfig of(Settings settings, Limits limits) {
@@ -53,11 +54,11 @@ record RaftConfig(
                 election,
                 agreed,
                 Math.min(ownHeartbeat, election / 2),
-                limits.batchBytes(),
+                Math.min(limits.batchBytes(), limits.peerFrameBytes() / 2), // each entry has a header too
                 limits.peerWindowBytes(),
                 limits.entryCacheBytes() / 2, // the other half is for what a snapshot retains
-                Math.min(4 * limits.batchBytes(), limits.pendingBytes()),
-                2 * limits.batchBytes() + (64 << 10),
+                (int) Math.min(4L * limits.batchBytes(), limits.pendingBytes()),
+                (int) Math.min(2L * limits.batchBytes() + (64 << 10), 1 << 30),
                 limits.pendingReads(),
                 settings.bytes("snapshot.trailing-log", "256MiB"),
                 leaseNanos(settings, agreed));
@@ -66,6 +67,14 @@ record RaftConfig(
     private static long heartbeatNanos(Settings settings, long election) {
         String interval = settings.text("raft.heartbeat-interval", "");
         return interval.isEmpty() ? election / 5 : Units.durationNanos(interval);
+    }
+
+    /**
+     * How long news may wait for the next heartbeat. With an interval of many seconds, each step of the change that
+     * shortens it would otherwise take that long.
+     */
+    long promptNanos() {
+        return Math.min(heartbeatNanos, PROMPT_NANOS);
     }
 
     /** A little more than a heartbeat interval, so that each tick sends one. Far less than counts as a pause. */

@@ -302,7 +302,7 @@ final class RaftCore {
     }
 
     void received(int sender, RaftMessage message) {
-        timeout.received(message);
+        timeout.received(sender, message);
         message.accept(sender, fromPeers);
     }
 

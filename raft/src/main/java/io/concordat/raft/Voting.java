@@ -119,7 +119,7 @@ final class Voting {
         }
 
         void askAll() {
-            askAgainAt = core.now() + core.config.heartbeatNanos();
+            askAgainAt = core.now() + core.config.promptNanos();
             LogTail tail = core.log.tail();
             for (Member member : core.members().members()) {
                 if (member.node() != core.self && !granted.contains(member.node())) {

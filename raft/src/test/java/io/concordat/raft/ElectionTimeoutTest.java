@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -74,12 +75,40 @@ class ElectionTimeoutTest {
     }
 
     @Test
+    void refusalsThatArriveInTimeDoNotLengthenTheTimeout() {
+        TestCluster c = TestCluster.led(3, 1);
+        SlowLinks links = new SlowLinks(c, 200, 1L << 30);
+        c.cut(1, 3);
+        links.run(2_000);
+        c.heal();
+        links.run(100);
+        c.isolate(2);
+        c.isolate(1);
+        links.run(120);
+
+        assertThat(c.at(3).role()).isEqualTo(Role.CANDIDATE);
+    }
+
+    @Test
     void aLocalOverrideReplacesTheAgreedTimeout() {
         TestCluster c =
                 started(3, 1, Map.of("raft.election-timeout", "60s", "override.raft.election-timeout", "200ms"));
         c.run(100);
 
         assertThat(ticksOfFailover(c)).isLessThanOrEqualTo(80);
+    }
+
+    @Test
+    void followersLearnOfACommitSoonAlthoughHeartbeatsAreRare() {
+        TestCluster c = started(3, 1, Map.of("raft.election-timeout", "3s", "raft.heartbeat-interval", "1500ms"));
+        c.run(600);
+        TestReplica leader = c.leader().orElseThrow();
+
+        for (int i = 0; i < 2; i++) {
+            c.propose(leader.node);
+            c.run(15);
+            assertThat(c.replicas.values()).allMatch(replica -> replica.commit() == leader.last());
+        }
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class HeapBudget {
                         + room(heap) / MIB + "MiB for them: " + keys
                         + (groups > 1 ? ", for " + groups + " groups" : "")
                         + (byGroup(agreed).isEmpty() ? "" : ", and " + GroupLimits.BY_GROUP),
-                "jvm.heap = " + (heapFor(needed) / MIB) + "MiB or more, or in cluster.toml "
+                "jvm.heap = " + (heapFor(needed) / MIB) + "MiB or more in node.toml, or as agreed settings "
                         + (smaller.isEmpty() ? "the defaults of these limits" : smaller));
     }
 

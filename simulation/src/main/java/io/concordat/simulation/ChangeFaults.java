@@ -24,6 +24,7 @@ final class ChangeFaults {
     private final List<SimulatedAdministrator> administrators = new ArrayList<>();
     private final GuestClient guest;
     private final HandoverCrashes crashes;
+    private final HarmfulSettings harmful;
     private final long pace;
     private final double crashChance;
     private boolean begun;
@@ -35,6 +36,7 @@ final class ChangeFaults {
         this.schedule = random.split();
         this.guest = new GuestClient(cluster);
         this.crashes = new HandoverCrashes(context);
+        this.harmful = new HarmfulSettings(cluster);
         this.pace = PACES[random.below(PACES.length)] * MILLI;
         this.crashChance = CRASH_CHANCES[random.below(CRASH_CHANCES.length)];
         int count = random.chance(0.3) ? Machines.ADMINISTRATORS : 1;
@@ -86,6 +88,8 @@ final class ChangeFaults {
                     members.get(random.below(members.size())).node(), timeout);
         } else if (kind == ChangeKind.CHANGE_SETTING && random.chance(0.15)) {
             unused = administrator.renew(timeout);
+        } else if (kind == ChangeKind.CHANGE_SETTING && harmful.possible() && random.chance(0.3)) {
+            unused = administrator.change(harmful.choose(random), timeout);
         } else {
             NextConfigurations choices = new NextConfigurations(cluster, random.split());
             // Each round of the change asks again, and must get the same answer.

@@ -48,6 +48,12 @@ final class HandoverCrashes {
     /** As a part of the current fault, which is a change: its handover may meet crashes. */
     void aimAtNext(double chance) {
         List<Boolean> kinds = selected(cluster.plan);
+        List<SimulatedNode> damaged =
+                cluster.nodes.stream().filter(SimulatedNode::learnerWithLoss).toList();
+        if (!kinds.isEmpty() && !damaged.isEmpty() && random.chance(0.7)) {
+            aimAtLearners(damaged, kinds.get(random.below(kinds.size())));
+            return;
+        }
         if (kinds.isEmpty() || !random.chance(chance)) {
             aim = null;
             return;
@@ -64,6 +70,20 @@ final class HandoverCrashes {
                         aim = victims == Victims.EACH ? aim : null;
                         arm(node, victims == Victims.ALL, power);
                     }
+                }));
+    }
+
+    /** A learner reaches no step of its own between its READY and its promotion, so the first voter gives the sign. */
+    private void aimAtLearners(List<SimulatedNode> learners, boolean power) {
+        Consumer<Runnable> asThisFault = context.steps();
+        aim = new Aim(
+                HandoverStep.SIGNING,
+                new TreeSet<>(),
+                voter -> asThisFault.accept(() -> {
+                    aim = null;
+                    learners.stream()
+                            .filter(node -> node.up() && !node.incarnation().crashArmed())
+                            .forEach(node -> arm(node, false, power));
                 }));
     }
 

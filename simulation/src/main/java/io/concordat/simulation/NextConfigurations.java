@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the simulated administrator asks for. If a change needs another one first, such as a learner to promote, it
@@ -40,6 +41,10 @@ final class NextConfigurations {
 
     /** {@code present} has the number of the next epoch already. Keys are not rotated here: the node draws them. */
     Configuration changed(Configuration present, ChangeKind kind) {
+        Configuration pair = kind == ChangeKind.CHANGE_CLIENT ? null : pairWithDamagedLearner(present);
+        if (pair != null) {
+            return pair;
+        }
         return switch (kind) {
             case CHANGE_SETTING, ROTATE_KEY -> setting(present);
             case CHANGE_CLIENT -> client(present);
@@ -59,7 +64,8 @@ final class NextConfigurations {
                 .anyMatch(key -> key.equals(setting.getKey()) || key.equals("raft.max-clock-drift"));
         if (given || random.chance(0.3)) {
             Limits limits = random.chance(0.5) ? cluster.limits : SeededSettings.other(cluster.limits, cluster.plan);
-            Limits smaller = limits.with(Map.of("batchBytes", Math.max(limits.batchBytes() / 2, 8 << 10)));
+            Limits smaller = limits.with(
+                    Map.of("batchBytes", random.chance(0.5) ? Math.max(limits.batchBytes() / 2, 8 << 10) : 8 << 10));
             return present.withSettings(Configurations.with(present.settings(), random.chance(0.5) ? limits : smaller));
         }
         return present.withSetting(setting.getKey(), any(setting.getValue()))
@@ -96,6 +102,25 @@ final class NextConfigurations {
     private Configuration replacement(Configuration present) {
         int leaving = voterToRemove(present);
         return promoted(present, next -> next.withoutMember(leaving));
+    }
+
+    /** A learner that has lost its state becomes one of two voters, where no recovery could end that loss. */
+    private @Nullable Configuration pairWithDamagedLearner(Configuration present) {
+        ClusterMember learner = learners(present).stream()
+                .filter(member -> cluster.find(member.node())
+                        .filter(SimulatedNode::learnerWithLoss)
+                        .isPresent())
+                .findFirst()
+                .orElse(null);
+        if (learner == null || !cluster.changes.kinds().contains(ChangeKind.REPLACE_MEMBER) || !random.chance(0.6)) {
+            return null;
+        }
+        Configuration next = present.withMember(learner.asVoter(true));
+        ClusterMember staying = any(present.roster().voters());
+        for (ClusterMember voter : present.roster().voters()) {
+            next = voter.equals(staying) ? next : next.withoutMember(voter.node());
+        }
+        return tolerable(next.roster()) ? next : null;
     }
 
     private Configuration promoted(Configuration present, UnaryOperator<Configuration> further) {
@@ -150,7 +175,7 @@ final class NextConfigurations {
     private boolean tolerable(Roster roster) {
         int voters = roster.voters().size();
         int byzantine = cluster.plan.byzantineNodes;
-        // Two voters survive no state loss, and one that is not noticed yet cannot be refused.
+        // Two voters survive no state loss that is noticed only after READY.
         if (voters <= 2
                 && cluster.nodes.stream().anyMatch(node -> node.disk.isCorrupt() || node.undetectedRollback())) {
             return false;

@@ -21,9 +21,18 @@ public final class LocalOverrides {
 
     /** For errors that such a setting may have caused. */
     public static final String WAY_OUT = "If a timeout keeps the members from agreeing, restart them with"
-            + " override.raft.election-timeout or override.pbft.request-timeout in node.toml";
+            + " override.raft.election-timeout or override.pbft.request-timeout in node.toml.";
 
     private LocalOverrides() {}
+
+    /** For an edit of the agreed keys that {@code edited} names; empty if none of them has an override. */
+    public static String wayOutOf(String edited) {
+        List<String> overrides =
+                KEYS.stream().filter(edited::contains).map(key -> PREFIX + key).toList();
+        return overrides.isEmpty()
+                ? ""
+                : "If the members cannot agree on a change, set " + String.join(" and ", overrides) + " in node.toml.";
+    }
 
     /** The overrides among the {@code own} settings of a node, with their prefix. */
     public static SortedMap<String, String> in(Settings own) {

@@ -131,7 +131,7 @@ public final class Admission {
     /** Each open request counts as a large frame, so that a connection with {@link #OPEN_STATUS} is not read. */
     private void status(ClientConnection client, ClientWire.StatusRequest request) {
         Connection connection = connections.computeIfAbsent(client, this::open);
-        int weight = 2 * limits.clientFrameBytes() / OPEN_STATUS;
+        int weight = limits.clientFrameBytes() / (OPEN_STATUS / 2);
         connection.lane.submit(
                 weight, client, () -> owner.status(client, request, () -> connection.lane.settled(weight)));
     }

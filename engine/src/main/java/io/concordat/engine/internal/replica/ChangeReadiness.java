@@ -20,6 +20,7 @@ import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -104,9 +105,7 @@ final class ChangeReadiness {
             }
         }
         HostSetup setup = checked(next);
-        if (next.groups().size() > present.groups().size()) {
-            requireStatesFit(present, setup);
-        }
+        requireStatesFit(present, setup);
 
         Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
         return CompletableFuture.allOf(next.groups().stream()
@@ -124,6 +123,14 @@ final class ChangeReadiness {
         node.epochs().check(next);
         HostSetup setup = node.epochs().setup(next);
         setup.protocol().check(setup.genesis(), setup.settings(), setup.limits());
+        String tooLarge = isAlone(next)
+                ? null
+                : FrameLimits.violation(
+                        isAlone(groups.configuration()) ? null : groups.setup().limits(), setup.limits());
+        if (tooLarge != null) {
+            throw new StartRefused(
+                    ErrorCode.USAGE, Advice.with(tooLarge, "Set the limits that depend on each other in one command."));
+        }
         // The other groups get the configuration and the certificate in one bundle. Later changes must fit too.
         int bytes = next.encode().length()
                 + next.roster().encode(new ByteWriter(1_024)).size()
@@ -138,7 +145,11 @@ final class ChangeReadiness {
         return setup;
     }
 
-    /** New groups may take their room from the others, but not the part that is in use. */
+    private static boolean isAlone(Configuration configuration) {
+        return configuration.roster().members().size() == 1;
+    }
+
+    /** The heap is planned by the limits. A state above its limit could leave too little of it at the next start. */
     private void requireStatesFit(Configuration present, HostSetup next) throws StartRefused {
         for (GroupHost group : groups.all()) {
             Replica replica = Objects.requireNonNull(group.current.get());
@@ -148,7 +159,9 @@ final class ChangeReadiness {
                     && bound < GroupLimits.of(present.settings(), group.name()).state()) {
                 throw new StartRefused(
                         ErrorCode.USAGE,
-                        "group " + group.name() + " holds " + used + " bytes, and would be limited to " + bound);
+                        Advice.with(
+                                "group " + group.name() + " holds " + used + " bytes, and would be limited to " + bound,
+                                "Delete data first, or choose a higher limit."));
             }
         }
     }

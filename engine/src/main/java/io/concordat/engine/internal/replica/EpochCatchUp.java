@@ -6,6 +6,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.epoch.BaseFetch;
 import io.concordat.engine.internal.epoch.EpochLinks;
@@ -36,7 +38,7 @@ final class EpochCatchUp {
     private final CurrentReplica current;
     private final EpochEntry entry;
     private final EpochLinks links;
-    private final SnapshotFetch.Context fetching;
+    private final Consumer<Runnable> post;
     private @Nullable EpochHistory goal;
     private @Nullable TailFetch tail;
     private @Nullable BaseFetch base;
@@ -48,14 +50,21 @@ final class EpochCatchUp {
         this.current = current;
         this.entry = entry;
         this.links = links;
+        this.post = post;
+    }
+
+    /** At the rate of the newest epoch: the one with which the node has started may have been taken back. */
+    private SnapshotFetch.Context fetching(EpochHistory known) {
         HostRuntime runtime = parts.node.setup().runtime();
-        this.fetching = new SnapshotFetch.Context(
+        Settings agreed = Objects.requireNonNull(known.configuration()).settings();
+        return new SnapshotFetch.Context(
                 runtime.clock(),
                 runtime.pool(),
                 parts.loop,
                 post,
                 (to, message) -> post.accept(() -> links.send(to, message)),
-                KeptSnapshots.rate(parts.node.setup().settings()));
+                KeptSnapshots.rate(
+                        LocalOverrides.beside(agreed, parts.node.setup().settings())));
     }
 
     /** Takes the next step towards {@code known}, which has its configuration. {@code informant} is asked first. */
@@ -109,7 +118,7 @@ final class EpochCatchUp {
                 return ReplicaStart.store(parts.node.epochs().setup(newest), parts.id);
             });
             LaterOffers later = new LaterOffers(known, (snapshot, proof) -> proved(known, snapshot, proof));
-            base = new BaseFetch(later, links, fetching, parts.snapshots.store, mark -> {
+            base = new BaseFetch(later, links, fetching(known), parts.snapshots.store, mark -> {
                 if (goal != null && goal.epoch() == known.epoch()) {
                     abandon();
                     entry.enter(known, mark);

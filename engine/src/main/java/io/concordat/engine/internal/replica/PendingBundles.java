@@ -299,12 +299,12 @@ final class PendingBundles {
         /** The sessions of each connection, those used last come last; the loop's. */
         private final Map<ClientConnection, Map<SessionKey, SessionKey>> routed = new LinkedHashMap<>();
 
-        private final int most;
+        private final long most;
         private final int mostOfKey;
 
         /** Clients may name sessions that do not exist, so routes are bounded, in total and per key. */
         Routes(Limits limits) {
-            this.most = 2 * limits.sessions();
+            this.most = 2L * limits.sessions();
             this.mostOfKey = limits.sessionsPerClient();
         }
 
