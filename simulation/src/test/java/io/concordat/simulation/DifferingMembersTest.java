@@ -3,11 +3,20 @@ package io.concordat.simulation;
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.pbft.PbftFactory;
+import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.internal.machines.Table;
+import io.concordat.simulation.internal.machines.Table.Home;
+import io.concordat.simulation.internal.machines.TableWorkload;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with other files or a damaged state, under all invariants of the simulator. */
@@ -149,6 +158,42 @@ class DifferingMembersTest {
         script.isolate(stopped, false);
         stopped.start();
         script.heals();
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void seedsWithChangesHaveMembersThatDifferAndCrashes(String protocol) {
+        Simulation simulation = Simulation.of(protocol.equals("raft") ? new RaftFactory() : new PbftFactory())
+                .nodes(protocol.equals("raft") ? 3 : 4)
+                .faults("upgrade,bit-flip-live,powercut-mid-step,changes")
+                .time(Duration.ofSeconds(4));
+        Set<String> both = Set.of(DifferingMembers.MISSED_EDITS, DifferingMembers.DAMAGED_STATES);
+
+        SimulationReport report = Seeds.until(simulation, 40, 100, soFar -> soFar.faults()
+                .handovers()
+                .keySet()
+                .containsAll(both));
+
+        assertThat(report.faults().handovers().keySet()).containsAll(both);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft, DURABLE_STORE", "pbft, OWN_STRUCTURE"})
+    void aRepairReplacesADurableStoreOrAnOwnStructureToo(String protocol, Home home) {
+        SimulationPlan plan = plan(protocol).with(copy -> {
+            TableWorkload both = new TableWorkload(new Table(home, 24, 16, false, 0, Long.MAX_VALUE), copy.workload);
+            copy.workload = both.workload();
+            copy.perMember = both::machinesOfOneMember;
+        });
+        ScriptedChanges script = ScriptedChanges.withGroups(plan, 1);
+        SimulatedNode node = outvote(script, script.cluster.node(2));
+
+        script.until("its state is replaced", () -> damage(node).present() == 0);
+        node.cutPower();
+        node.start();
+
+        endsEqual(script);
     }
 
     @Test

@@ -13,8 +13,10 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ final class KeptSnapshots {
     final SnapshotServer server;
     final RecentMarks marks;
     private final Executor pool;
+    private volatile @Nullable SnapshotId forRepair;
     private final Loop loop;
     private final KeyValueStore log;
     private final boolean startsWithMany;
@@ -66,6 +69,11 @@ final class KeptSnapshots {
         reclaim(synced);
     }
 
+    /** Keeps the snapshot that a repair is about to load; null when the repair has ended. */
+    void keepForRepair(@Nullable SnapshotId id) {
+        forRepair = id;
+    }
+
     private void reclaim(long synced) {
         log.reclaim(() -> loop.execute(() -> {
             marks.settled(synced);
@@ -82,6 +90,7 @@ final class KeptSnapshots {
         EpochHistory history = state.entered();
         pool.execute(() -> {
             server.closeIdleStreams();
+            Optional.ofNullable(forRepair).ifPresent(pinned::add);
             Manifest base = store.base(history.boundary(history.epoch()));
             // Members that have missed the handover may need it.
             if (base != null && !EntrySnapshot.mayBeLater(history)) {

@@ -90,7 +90,9 @@ final class StateRepair {
         SnapshotOffers.Choice choice = offers.best(id -> id.index() >= least && id.index() <= applier.applied());
         if (choice != null) {
             compareBases();
-            fetch = snapshots.newFetch(choice.id(), choice.sourcesAmong(quorum.by()), this::fetched);
+            SnapshotId id = choice.id();
+            context.parts().snapshots.keepForRepair(id);
+            fetch = snapshots.newFetch(id, choice.sourcesAmong(quorum.by()), outcome -> fetched(id, outcome));
             fetch.start();
         }
     }
@@ -115,11 +117,10 @@ final class StateRepair {
         }
     }
 
-    private void fetched(Event outcome) {
-        if (fetch == null) {
+    private void fetched(SnapshotId id, Event outcome) {
+        if (fetch == null || !fetch.id().equals(id)) {
             return;
         }
-        SnapshotId id = fetch.id();
         fetch = null;
         if (outcome instanceof Event.SnapshotFailed failed) {
             LOG.warn("group {}: the repair begins again: {}", context.group().name(), failed.reason());
@@ -157,6 +158,7 @@ final class StateRepair {
     }
 
     private void ended() {
+        context.parts().snapshots.keepForRepair(null);
         context.parts().repairPauses.transfers.begin(context.parts().node.now());
         quorum = null;
         offers.clear();
