@@ -25,6 +25,7 @@ import io.concordat.node.NodeMetrics;
 import io.concordat.node.PortAllocator;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,6 +122,11 @@ class FaultyMachinesTest {
                 out.write(seen.equals("differ " + member) ? 1 : 0);
             };
             return own ? view : null;
+        }
+
+        @Override
+        public void restore(InputStream from) throws IOException {
+            last = from.read() == 1 ? "differ " + member : "";
         }
 
         private void block() {
