@@ -128,7 +128,7 @@ final class SimulatedNode {
         return up() && (!votes() || hosted().allMatch(ReplicaMonitor::intact));
     }
 
-    /** If it restarts during the change that promotes it, it is a voter that needs a recovery. */
+    /** If the loss came after its READY for a promotion, it becomes a voter that needs a recovery. */
     boolean learnerWithLoss() {
         return lossAsLearner && !votes();
     }
