@@ -33,9 +33,10 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
 
         /**
          * Changes are missing: those up to {@code index} are no longer kept here, because the listener was too slow,
-         * the member has installed a snapshot, or it has restarted from one. Reload your copy of the state with a
-         * query. Let the query answer with {@link Query#index()}, and skip the changes up to that index.
-         * If this method throws, later changes follow, and it is called again after a pause until it returns.
+         * the member has installed a snapshot, it has restarted from one, or it has repaired a state that differed.
+         * Reload your copy of the state with a query. Let the query answer with {@link Query#index()}, and skip the
+         * changes up to that index. If this method throws, later changes follow, and it is called again after a pause
+         * until it returns.
          *
          * <p>A listener that does not override this method, such as a lambda, cannot learn of a gap. Its subscription
          * ends there, with an error in the log. To continue regardless, override it with an empty body.

@@ -148,6 +148,8 @@ public interface StateMachine {
      * a replica has opened this machine on a stored or installed state, so indexes can be skipped or repeated. Here a
      * machine can hand an immutable view, such as {@link KeyedState#freeze}, to other threads of its process. It must
      * return within microseconds and change nothing that a command depends on. An exception is logged.
+     *
+     * <p>It is not called while the member reports {@link Condition#REPAIRING}. The last view may then be wrong.
      */
     default void settled(long index, long clusterNanos) {}
 

@@ -228,6 +228,24 @@ class DifferingMembersTest {
     }
 
     @Test
+    void anOutvotedMemberGivesNoSnapshotEvenIfItIsTheOnlySource() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 1);
+        script.renew();
+        outvote(script, script.cluster.node(2));
+        script.run.clients.forEach(client -> client.rest(true));
+        SimulatedNode third = script.cluster.node(3);
+        script.cluster.node(1).crash();
+        third.crash();
+        third.disk.wipe();
+        third.lostState();
+
+        third.start();
+        script.pass(9_000);
+
+        assertThat(third.monitor.running()).isFalse();
+    }
+
+    @Test
     void aMemberThatWasWipedCopiesNeitherSideOfADispute() {
         ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 1);
         script.renew();
