@@ -5,6 +5,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.SnapshotFolder;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * beside the snapshots keeps it over restarts. The file is written in the background: after a crash before that write,
  * the members find the difference again. Thread-safe.
  */
-final class StateStanding {
+public final class StateStanding {
     private static final Logger LOG = LoggerFactory.getLogger(StateStanding.class);
     private static final String FILE = "standing";
     private static final String NEXT_FILE = "standing.next";
@@ -63,13 +64,18 @@ final class StateStanding {
     StateStanding(NodeParts node, int group) {
         this.node = node;
         this.group = group;
-        this.stored = read();
+        this.stored = read(node.setup().disk(), group);
         this.facts = stored;
     }
 
-    private Facts read() {
+    /** As {@link #outvoted}, for a member that is stopped. Blocks. */
+    public static boolean wasOutvoted(Disk disk, int group) {
+        return read(disk, group).cleanFrom() == NEVER;
+    }
+
+    private static Facts read(Disk disk, int group) {
         try {
-            return Facts.decode(node.setup().disk().snapshots(group).read(FILE, MOST_BYTES));
+            return Facts.decode(disk.snapshots(group).read(FILE, MOST_BYTES));
         } catch (NoSuchFileException e) {
             return Facts.NONE;
         } catch (IOException | MalformedException e) {

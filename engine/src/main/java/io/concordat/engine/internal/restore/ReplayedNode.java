@@ -7,6 +7,7 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.StoredLog;
+import io.concordat.engine.internal.replica.StateStanding;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Objects;
@@ -14,9 +15,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What one stopped member has of its cluster: the state of each group after its whole log, and the configuration. */
 public final class ReplayedNode implements SavedStates {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplayedNode.class);
+
     private final SortedMap<Integer, LogReplay.Result> groups = new TreeMap<>();
     private final SortedMap<String, Long> indexes = new TreeMap<>();
     private final Configuration configuration;
@@ -58,6 +63,13 @@ public final class ReplayedNode implements SavedStates {
 
     private static LogReplay.Result replay(Disk disk, StoredLog log, LogReplay.Code code, String name)
             throws IOException {
+        if (StateStanding.wasOutvoted(disk, log.history().group())) {
+            // Not refused, because it may be the only member that is left.
+            LOG.warn(
+                    "group {}: the state of this member has differed from that of a quorum, and was not repaired. The"
+                            + " new cluster continues with it. If you can, recover another member or restore a backup.",
+                    name);
+        }
         try {
             return LogReplay.run(disk, log, code);
         } catch (StorageException e) {
