@@ -36,6 +36,9 @@ public record SharedClasses(String classPath, @Nullable Path archive) {
 
     private static final String ARCHIVE = "concordat.archive";
 
+    /** The processes of tests end before the optimizing compiler pays off. */
+    private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
     private static @Nullable SharedClasses known;
 
     public static synchronized SharedClasses get() {
@@ -56,7 +59,7 @@ public record SharedClasses(String classPath, @Nullable Path archive) {
     public List<String> program() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(List.of(QUICK_COMPILER, "-XX:+UseSerialGC"));
         if (archive != null) {
             command.add("-XX:SharedArchiveFile=" + archive);
         }
@@ -66,7 +69,8 @@ public record SharedClasses(String classPath, @Nullable Path archive) {
 
     /** What {@code bin/concordat} needs in CONCORDAT_JAVA_OPTIONS. */
     String javaOptions() {
-        return archive == null ? "" : "-XX:SharedArchiveFile=" + archive + " -D" + ARCHIVE + "=" + archive;
+        String sharing = archive == null ? "" : " -XX:SharedArchiveFile=" + archive + " -D" + ARCHIVE + "=" + archive;
+        return QUICK_COMPILER + sharing;
     }
 
     /** Runs a command in this process; the nodes that it starts get these classes. */
