@@ -147,6 +147,9 @@ final class ObservedMachine implements StateMachine {
         invariants.execution.sessionCommand(node, command.session(), command.number(), index);
         invariants.clients.executes(command.session(), command.clusterNanos());
         if (services != null && forService(command.bytes())) {
+            if (monitor.hostile(command.clientKey())) {
+                invariants.rates.hostileClientUsesServices();
+            }
             Bytes reply = services.apply(new InnerCommand(command, command.bytes()));
             invariants.execution.result(node, position, command.bytes(), command.clusterNanos(), reply);
             return reply;
