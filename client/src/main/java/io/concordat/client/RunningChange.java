@@ -110,11 +110,8 @@ final class RunningChange {
         if (certain != null) {
             result.completeExceptionally(new ClientException(
                     ErrorCode.TIMEOUT,
-                    Advice.with(
-                            "epoch " + certain.epoch()
-                                    + " is decided, but was not seen in force. Keep all members running: "
-                                    + Advice.without(ClientException.of(cause).reason()),
-                            LocalOverrides.WAY_OUT)));
+                    "epoch " + certain.epoch() + " is decided, but was not seen in force. Keep all members running: "
+                            + ClientException.of(cause).reason()));
         } else if (submitted.stream().anyMatch(each -> each.epoch() > client.epoch())) {
             result.completeExceptionally(new ClientException(
                     ErrorCode.TIMEOUT,
@@ -457,10 +454,11 @@ final class RunningChange {
                 result.complete(configuration);
                 return;
             }
+            String reason = (settled.isEmpty() ? "no node runs" : "only the nodes " + settled + " run") + " in epoch "
+                    + configuration.epoch() + Survey.listed(poll.failures, client.history());
+            boolean enoughRun = Survey.isQuorum(roster, poll.answers.keySet());
             lastObstacle = new ClientException(
-                    ErrorCode.NOT_READY,
-                    (settled.isEmpty() ? "no node runs" : "only the nodes " + settled + " run") + " in epoch "
-                            + configuration.epoch() + Survey.listed(poll.failures, client.history()));
+                    ErrorCode.NOT_READY, Advice.with(reason, enoughRun ? LocalOverrides.WAY_OUT : ""));
             client.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));
         });
     }
