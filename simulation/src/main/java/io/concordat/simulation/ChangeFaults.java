@@ -112,7 +112,8 @@ final class ChangeFaults {
 
     /** Asks for a new epoch with the same configuration, until that has succeeded. */
     CompletableFuture<?> last() {
-        return administrators.get(0).renew(LAST_TIMEOUT).exceptionallyCompose(failure -> {
+        Duration timeout = LAST_TIMEOUT.plusNanos(2 * cluster.turnNanos());
+        return administrators.get(0).renew(timeout).exceptionallyCompose(failure -> {
             CompletableFuture<Configuration> again = new CompletableFuture<>();
             cluster.time.after(100 * MILLI, null, Activity.CONTROL, () -> {
                 CompletableFuture<?> unused = last().thenRun(() -> again.complete(null));

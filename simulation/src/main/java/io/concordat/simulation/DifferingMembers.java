@@ -124,7 +124,7 @@ final class DifferingMembers {
                 cluster.nodes.stream().filter(SimulatedNode::missedEdit).toList();
         if (cluster.epochs.newest().epoch() == 0 && !stragglers.isEmpty()) {
             CompletableFuture<?> first = changes.last();
-            boolean changed = within(BOUND, () -> {
+            boolean changed = within(BOUND + 2 * cluster.turnNanos(), () -> {
                 // A restart may still be due from the faults.
                 stragglers.forEach(SimulatedNode::crash);
                 return first.isDone();
@@ -140,7 +140,7 @@ final class DifferingMembers {
         within(2_000 * MILLI, () -> false);
         if (!within(PATIENCE, this::equal)) {
             stopUndecided();
-            require(within(BOUND, this::equal), "repairs-itself", describe());
+            require(within(BOUND + cluster.turnNanos(), this::equal), "repairs-itself", describe());
         }
         for (int group = 0; group < cluster.possibleGroups(); group++) {
             Invariants invariants = cluster.invariantsOf(group);

@@ -68,7 +68,11 @@ final class Healing {
                     .forEach(ReplicationInvariants::servedAgain);
         }
         serve(clients, true);
-        await("replicas-whole", () -> nodes().stream().allMatch(n -> n.intact()), this::describe);
+        await(
+                "replicas-whole",
+                BOUND + cluster.turnNanos(),
+                () -> nodes().stream().allMatch(n -> n.intact()),
+                this::describe);
         letTimePass();
         await(
                 "events-arrive",
@@ -79,7 +83,11 @@ final class Healing {
     /** The cluster still accepts a change, and all members and clients follow it. */
     void changeOnceMore(ChangeFaults changes) {
         CompletableFuture<?> done = changes.last();
-        await("changes-go-on", done::isDone, () -> changes.lastFailure() + "; " + describe());
+        await(
+                "changes-go-on",
+                BOUND + 2 * cluster.turnNanos(),
+                done::isDone,
+                () -> changes.lastFailure() + "; " + describe());
         awaitLastEpoch();
         serve(clients, true);
         await(
@@ -95,6 +103,7 @@ final class Healing {
     private void awaitLastEpoch() {
         await(
                 "members-reach-last-epoch",
+                BOUND + cluster.turnNanos(),
                 () -> cluster.epochs.inForce() == epoch()
                         && cluster.nodes.size()
                                 == cluster.epochs.newest().roster().members().size()

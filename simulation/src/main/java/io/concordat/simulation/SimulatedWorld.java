@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 abstract class SimulatedWorld implements VirtualTime.Observer {
     static final int GROUP = 0;
 
+    /** Under PBFT; under Raft it is half as long. */
+    private static final long LONGEST_TURN_NANOS = 60_000_000_000L;
+
     final SimulationPlan plan;
     final SeededChanges changes;
     final Machines machines;
@@ -159,6 +162,14 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
 
     long electionNanos(int group) {
         return Configurations.electionNanos(decisions.present(group));
+    }
+
+    /**
+     * How long an idle group may wait for its election turn in each epoch, because a group in use keeps it. Requests of
+     * clients need no turn, but a change needs all groups before and after its handover.
+     */
+    long turnNanos() {
+        return (plan.oneElectionTurn && changes.any()) ? LONGEST_TURN_NANOS : 0;
     }
 
     /** A copy of a disk fits only the limits under which it was made. */
