@@ -85,8 +85,13 @@ for protocol in ${PROTOCOLS:-raft pbft}; do
 
   mkdir "$WORK/$protocol-client" && cp -p "$DIR/client.toml" "$WORK/$protocol-client"
   expect "$protocol: a key is rotated" c member rotate-key 1
-  expect "$protocol: a fresh file is exported" c config export "$WORK/$protocol-client/cluster.toml"
-  expect "$protocol: the release's client works with it" old counter add after --cluster "$WORK/$protocol-client" --timeout 30s
+  if [ "$RELEASE" = 0.2 ]; then
+    expect "$protocol: a fresh file is exported" c config export "$WORK/$protocol-client/cluster.toml"
+  else
+    # From 0.3 on, a client follows the epochs from the first file.
+    cp "$DIR/cluster.toml" "$WORK/$protocol-client"
+  fi
+  expect "$protocol: the release's client works after that" old counter add after --cluster "$WORK/$protocol-client" --timeout 30s
   end_cluster "$protocol" $nodes
   expect "$protocol: the release refuses an upgraded directory" \
     is_refused timeout 60 env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" node "$DIR/node-2"
