@@ -87,7 +87,11 @@ class MissedEpochsTest {
 
         script.atFirst(HandoverStep.SETTLING, node -> script.isolate(leader, true));
         leader.start();
-        script.pass(3_000);
+        script.until(
+                "the leader is cut off",
+                () -> script.cluster.network.link(leader.number, wiped.number).faults().cut);
+        // A single offer of the base is taken only after three seconds.
+        script.pass(7_000);
 
         assertThat(wiped.intact())
                 .as("without the only node that knows its vote")

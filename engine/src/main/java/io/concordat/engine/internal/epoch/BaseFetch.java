@@ -25,6 +25,11 @@ public final class BaseFetch {
     /** In this time voters with different states find that out, and take their offers back. */
     private static final long SECOND_OFFER_NANOS = 3_000_000_000L;
 
+    /** For a transfer that rests on one sender. It doubles each time it is used up, so that a large state arrives. */
+    private static final long FIRST_TURN_NANOS = 30_000_000_000L;
+
+    private static final long ASK_AGAIN_NANOS = 1_000_000_000L;
+
     private final LogTail boundary;
     private final SnapshotOffers offers;
     private final EpochLinks links;
@@ -34,6 +39,13 @@ public final class BaseFetch {
     private final Consumer<EntrySnapshot> done;
     private @Nullable SnapshotFetch fetch;
     private @Nullable Long offeredAt;
+
+    /** The offer that is being fetched under PBFT. Its proof does not cover the manifest, so it may lead nowhere. */
+    private LaterOffers.@Nullable Proved doubted;
+
+    private long turnNanos = FIRST_TURN_NANOS;
+    private long startedAt;
+    private long askedAt;
 
     /** {@code done} gets the snapshot when it is verified and durable. */
     public BaseFetch(
@@ -54,21 +66,32 @@ public final class BaseFetch {
 
     /** Later snapshots are chosen here, not when they arrive, so that the fastest voter does not always win. */
     public void tick() {
+        long now = context.clock().monotonicNanos();
+        if (doubted != null && now - startedAt > turnNanos && later.hasRival(doubted)) {
+            turnNanos *= 2;
+            endFetch();
+        }
+        if (fetch == null || (doubted != null && now - askedAt >= ASK_AGAIN_NANOS)) {
+            // Also if there is an offer: a faulty voter could otherwise be the only one that is ever heard.
+            askedAt = now;
+            links.connected().forEach(node -> links.send(node, new EpochMessage.AskOffers()));
+        }
         LaterOffers.Proved offer = fetch == null ? later.take() : null;
         if (offer != null) {
             List<Integer> sources = Stream.concat(Stream.of(offer.sender()), links.connected().stream())
                     .distinct()
                     .toList();
+            doubted = later.history().roster().byzantine() ? offer : null;
+            startedAt = now;
             start(offer.id(), sources, offer.records());
-        } else if (fetch == null) {
-            links.connected().forEach(node -> links.send(node, new EpochMessage.AskOffers()));
         }
     }
 
     public void received(int node, EpochMessage.Offers offered) {
         offers.put(node, offered.snapshots());
-        SnapshotOffers.Choice choice =
-                fetch == null ? offers.best(id -> id.position().equals(boundary)) : null;
+        SnapshotOffers.Choice choice = fetch == null || doubted != null
+                ? offers.best(id -> id.position().equals(boundary))
+                : null;
         if (choice == null) {
             offeredAt = null;
             return;
@@ -76,6 +99,7 @@ public final class BaseFetch {
         long now = context.clock().monotonicNanos();
         offeredAt = offeredAt == null ? now : offeredAt;
         if (offers.undisputed(choice, links.connected()) || now - offeredAt > SECOND_OFFER_NANOS) {
+            endFetch();
             start(choice.id(), choice.sourcesAmong(links.connected()), List.of());
         }
     }
@@ -102,7 +126,14 @@ public final class BaseFetch {
             LOG.warn("the snapshot at {} is fetched again: {}", failed.id().index(), failed.reason());
             offers.clear();
             fetch = null;
+            doubted = null;
         }
+    }
+
+    private void endFetch() {
+        abandon();
+        fetch = null;
+        doubted = null;
     }
 
     public void abandon() {

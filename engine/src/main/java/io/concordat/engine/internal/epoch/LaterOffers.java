@@ -38,16 +38,27 @@ public final class LaterOffers {
     }
 
     void put(int node, EpochMessage.LaterOffer offer) {
-        if (offer.epoch() == history.epoch()
+        if (EntrySnapshot.mayBeLater(history)
+                && offer.epoch() == history.epoch()
                 && history.roster().voter(node).isPresent()
                 && offer.snapshot().index() > history.boundary(history.epoch()).index()) {
             offers.put(node, offer);
         }
     }
 
+    /** Whether another voter waits for its turn with another snapshot, and too few vouch for that of {@code tried}. */
+    boolean hasRival(Proved tried) {
+        List<SnapshotId> others = offers.entrySet().stream()
+                .filter(offer -> offer.getKey() != tried.sender())
+                .map(offer -> offer.getValue().snapshot())
+                .toList();
+        long equal = others.stream().filter(tried.id()::equals).count();
+        return equal < others.size() && 1 + equal < history.roster().oneCorrect();
+    }
+
     /**
-     * Takes the next offer to try, and forgets the others; null if there is none. Senders take turns, because a faulty
-     * one can offer a valid proof and then withhold the content.
+     * Takes the next offer to try; null if there is none. Senders take turns, because a faulty one can offer a valid
+     * proof and then withhold the content.
      */
     @Nullable
     Proved take() {
@@ -59,7 +70,7 @@ public final class LaterOffers {
             attempts.merge(sender, 1, Integer::sum);
             try {
                 List<RecordOp.Put> records = proofs.beginAfter(offer.snapshot(), offer.proof());
-                offers.clear();
+
                 return new Proved(sender, offer.snapshot(), records);
             } catch (MalformedException e) {
                 // A correct voter sends this too, if it has marked another snapshot between reading the two records.
