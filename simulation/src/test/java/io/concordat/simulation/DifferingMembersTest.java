@@ -11,6 +11,7 @@ import io.concordat.simulation.internal.machines.TableWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -194,6 +195,59 @@ class DifferingMembersTest {
         node.start();
 
         endsEqual(script);
+    }
+
+    @Test
+    void anOutvotedMemberWithTheLongestLogCampaignsWhenItsLeaderHasDied() {
+        // The repair does not end within the test.
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft", 3, Map.of("snapshot.transfer-rate", "1B")), 1);
+        SimulatedNode leader = script.leader();
+        SimulatedNode behind = script.cluster.node(leader.number % 3 + 1);
+        SimulatedNode outvoted = outvote(script, script.cluster.node(behind.number % 3 + 1));
+        behind.crash();
+        script.pass(300);
+        script.run.clients.forEach(client -> client.rest(true));
+
+        leader.crash();
+        behind.start();
+
+        script.until("the member with the right state leads", behind.monitor::leads);
+        assertThat(damage(outvoted).outvoted()).isTrue();
+    }
+
+    @Test
+    void afterARestartOneMemberOfTheQuorumIsEnoughForTheRepair() {
+        ScriptedChanges script =
+                ScriptedChanges.withGroups(plan("raft", 3, Map.of("snapshot.every-commands", "20")), 1);
+        SimulatedNode node = outvote(script, script.cluster.node(2));
+        script.isolate(node, true);
+        script.pass(200);
+        node.crash();
+        script.cluster.node(1).crash();
+        script.isolate(node, false);
+        node.start();
+        script.until("it is withdrawn again", damage(node)::outvoted);
+        assertThat(damage(node).present()).isEqualTo(1);
+
+        script.until("it serves again", () -> !node.hasDamagedState());
+    }
+
+    @Test
+    void aRepairedMemberOffersItsBaseAgainOnceOthersHaveOfferedTheSame() {
+        ScriptedChanges script =
+                ScriptedChanges.withGroups(plan("raft", 3, Map.of("snapshot.every-commands", "1000000")), 1);
+        script.renew();
+        outvote(script, script.cluster.node(2));
+        awaitRepair(script);
+        SimulatedNode third = script.cluster.node(3);
+        script.cluster.node(1).crash();
+        third.crash();
+        third.disk.wipe();
+        third.lostState();
+
+        third.start();
+
+        script.until("it has the base", third.monitor::running);
     }
 
     @Test

@@ -281,6 +281,11 @@ class FaultyMachinesTest {
         assertThat(nodes).noneMatch(Node::ready);
         assertThat(log.list.toString())
                 .contains("group keyed: REPLICAS HAVE DIVERGED", "group stuck: the state machine is blocked in apply");
+        if (protocol.equals("raft")) {
+            Ran backup = operator("backup " + directory.resolve("disputed.backup") + " --timeout 4s");
+            assertThat(backup.exit()).isNotZero();
+            assertThat(backup.err()).contains("group keyed", "no quorum has confirmed it");
+        }
         Ran health = operator("health");
         assertThat(health.exit()).isNotZero();
         assertThat(health.out() + health.err()).contains("the state differs", "blocked in apply");

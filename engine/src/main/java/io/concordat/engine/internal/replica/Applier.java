@@ -138,8 +138,10 @@ final class Applier {
         blocking.start(this::stop);
         EndedState carried = start.carried();
         LoadedSnapshot restored = start.restored();
-        long boundary = context.boundary().index();
-        standing.begins(restored == null ? boundary : restored.manifest().index(), boundary);
+        standing.begins(
+                restored == null
+                        ? context.boundary().index()
+                        : restored.manifest().index());
         calls.settleUnless(standing::outvoted);
         GroupMachine first = carried == null ? open(restored) : carry(carried);
         this.machine = first;

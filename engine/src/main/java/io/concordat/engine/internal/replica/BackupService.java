@@ -34,6 +34,12 @@ record BackupService(HostedGroups groups) {
 
     private CompletableFuture<Bytes> snapshots(int number, Bytes session) throws StartRefused {
         GroupHost group = group(number);
+        Replica replica = group.current.get();
+        if (group.parts.standing.outvoted() || (replica != null && replica.applier.divergence.disputed())) {
+            throw new StartRefused(
+                    ErrorCode.SNAPSHOT_REFUSED,
+                    "its state differs from that of other members, and no quorum has confirmed it");
+        }
         List<StoredSnapshots.Stored> stored = group.parts.snapshots.store.manifests().stream()
                 .filter(each -> group.parts.standing.vouchesFor(each.index()))
                 .limit(StoredSnapshots.MAX_SNAPSHOTS)
@@ -41,7 +47,6 @@ record BackupService(HostedGroups groups) {
                         new StoredSnapshots.Stored(each.id(), each.membership().epoch()))
                 .toList();
         CompletableFuture<Long> seen = new CompletableFuture<>();
-        Replica replica = group.current.get();
         if (replica == null || group.conditions().holds(Condition.MACHINE_BLOCKED)) {
             seen.complete(0L);
         } else {

@@ -88,6 +88,12 @@ final class DivergenceWatch {
         return found == null ? structure.outvotedBy(peers, quorum) : found;
     }
 
+    /** Whether one of {@code nodes} had another state at the last comparison. */
+    boolean differsFromAny(List<Integer> nodes) {
+        return Stream.of(keyed, structure)
+                .anyMatch(part -> !Collections.disjoint(part.differing().keySet(), nodes));
+    }
+
     /** Whether a quorum, which may include this member, had its state at {@code index} or later. */
     boolean confirmedFrom(long index) {
         return keyed.newestIndex() >= index

@@ -2,8 +2,10 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Protocol;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,7 @@ final class OutvotedReplica {
     private final AdminRequests admin;
     private final StateRepair repair;
     private final StateStanding standing;
+    private final BaseComparison base;
     private long seenDisproof;
 
     /** The first checkpoint that has disproved the present state; 0 for none. */
@@ -45,6 +48,7 @@ final class OutvotedReplica {
         this.admin = admin;
         this.repair = repair;
         this.standing = context.parts().standing;
+        this.base = new BaseComparison(context);
         if (standing.outvoted()) {
             withdraw();
             LOG.warn(
@@ -62,7 +66,7 @@ final class OutvotedReplica {
             return;
         }
         boolean news = !standing.outvoted();
-        standing.outvotedAt(found.index());
+        standing.outvoted(found);
         if (news) {
             LOG.error(
                     "group {}: REPLICAS HAVE DIVERGED: the state here differs from that of a quorum, found at index"
@@ -91,6 +95,21 @@ final class OutvotedReplica {
         return compared == null && disprovedAt > repair.replacedAt()
                 ? new Outvoted(applier.divergence.voters(), disprovedAt)
                 : compared;
+    }
+
+    /** After a restart, a part of the quorum may be down. The others still have its state. */
+    private @Nullable Outvoted remembered() {
+        List<Integer> voters = standing.quorum().stream()
+                .filter(applier.divergence.voters()::contains)
+                .toList();
+        return repair.replacedAt() == 0 && !repair.replacing() && applier.divergence.differsFromAny(voters)
+                ? new Outvoted(voters, standing.differsAt())
+                : null;
+    }
+
+    void offered(int from, EpochMessage.Offers offers) {
+        base.offered(from, offers);
+        repair.offered(from, offers);
     }
 
     private void withdraw() {
@@ -124,9 +143,12 @@ final class OutvotedReplica {
         rounds++;
         boolean before = standing.outvoted();
         check();
-        leaderless = before && replica.role().leader() == 0 ? leaderless + 1 : 0;
+        leaderless = before && protocol.servingLeader() == 0 ? leaderless + 1 : 0;
         protocol.avoidLeading(standing.outvoted() && leaderless < LEADERLESS_ROUNDS);
         long differsAt = standing.differsAt();
+        if (standing.outvoted()) {
+            base.ask(applier.divergence.voters());
+        }
         if (!standing.outvoted()) {
             context.conditions().clear(Condition.REPAIRING);
             replaceOldSnapshot();
@@ -136,6 +158,7 @@ final class OutvotedReplica {
             applier.confirmed(differsAt, repair.source(), () -> replica.post(this::returned));
         } else {
             Outvoted found = verdict();
+            found = found == null ? remembered() : found;
             if (before) {
                 handOver(found);
             }

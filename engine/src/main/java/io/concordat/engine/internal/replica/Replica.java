@@ -369,7 +369,7 @@ final class Replica extends ReplicaLoop {
             return;
         }
         if (message instanceof EpochMessage.Offers offers && ours) {
-            post(() -> repair.offered(sender, offers));
+            post(() -> outvoted.offered(sender, offers));
         }
         if (message instanceof EpochMessage && ours && !context.votes()) {
             stepLater(new Event.Received(sender, message));

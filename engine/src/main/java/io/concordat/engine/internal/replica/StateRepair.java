@@ -2,11 +2,9 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.SnapshotOffers;
-import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the state of an outvoted replica. It fetches a snapshot of the quorum from after the difference, and
- * executes its own log from there. The protocol takes no part, so votes, log and promises stay as they are, and a crash
- * at any step leads back to the old snapshot and the next attempt. Confined to the loop.
+ * executes its own log from there. The protocol only hears of a new snapshot at the end, so votes, log and promises
+ * stay as they are, and a crash at any step leads back to the old snapshot and the next attempt. Confined to the loop.
  */
 final class StateRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StateRepair.class);
@@ -89,25 +87,11 @@ final class StateRepair {
         long least = Math.max(context.parts().standing.differsAt(), snapshots.firstIndex() - 1);
         SnapshotOffers.Choice choice = offers.best(id -> id.index() >= least && id.index() <= applier.applied());
         if (choice != null) {
-            compareBases();
+
             SnapshotId id = choice.id();
             context.parts().snapshots.keepForRepair(id);
             fetch = snapshots.newFetch(id, choice.sourcesAmong(quorum.by()), outcome -> fetched(id, outcome));
             fetch.start();
-        }
-    }
-
-    /** A replica that had diverged before its epoch began has written a wrong base. */
-    private void compareBases() {
-        LogTail boundary = context.boundary();
-        SnapshotOffers.Choice theirs = offers.best(id -> id.position().equals(boundary));
-        if (theirs != null) {
-            context.readLoop().execute(() -> {
-                Manifest own = context.store().base(boundary);
-                if (own != null && !own.root().equals(theirs.id().root())) {
-                    context.parts().standing.baseDiffers(boundary.index());
-                }
-            });
         }
     }
 
@@ -133,16 +117,16 @@ final class StateRepair {
         context.writer().flush();
         log.afterAll(() -> {
             if (snapshots.firstIndex() - 1 <= id.index()) {
-                applier.repair(id, index -> replica.post(() -> replaced(id, index)));
+                applier.repair(id, index -> replica.post(() -> replaced(outcome, id, index)));
             } else {
-                replica.post(() -> replaced(id, 0));
+                replica.post(() -> replaced(outcome, id, 0));
             }
             gate.hold(false);
         });
     }
 
     /** {@code index} is 0 if the state was left as it is. */
-    private void replaced(SnapshotId id, long index) {
+    private void replaced(Event ready, SnapshotId id, long index) {
         replacing = false;
         if (index > 0) {
             source = id;
@@ -153,6 +137,11 @@ final class StateRepair {
                     context.group().name(),
                     id.index(),
                     index);
+            if (id.index() > context.boundary().index()) {
+                // It now counts as a snapshot of this replica. Under PBFT a machine that keeps diverging gets no other
+                // one proved.
+                replica.step(ready);
+            }
         }
         ended();
     }

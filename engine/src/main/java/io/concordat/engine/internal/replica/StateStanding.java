@@ -9,6 +9,7 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.SnapshotFolder;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,29 +23,30 @@ public final class StateStanding {
     private static final String FILE = "standing";
     private static final String NEXT_FILE = "standing.next";
     private static final Bytes TAG = Bytes.utf8("concordat/standing/1\n");
-    private static final int MOST_BYTES = 256;
+    private static final int MOST_BYTES = 512;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final NodeParts node;
     private final int group;
     private volatile Facts facts;
     private volatile Facts stored;
-    private volatile long base;
 
     /**
      * @param differsAt the newest index at which the state differed from that of a quorum; 0 for none
      * @param cleanFrom earlier snapshots may hold that difference. {@link #NEVER} until a quorum confirms the state
-     * @param wrongBase the index of a base that differs from that of the others; 0 for none
+     * @param rightBase the index of a base that was found equal to that of the others; 0 for none
+     * @param quorum the voters that had the other state
      */
-    private record Facts(long differsAt, long cleanFrom, long wrongBase) {
-        static final Facts NONE = new Facts(0, 0, 0);
+    private record Facts(long differsAt, long cleanFrom, long rightBase, List<Integer> quorum) {
+        static final Facts NONE = new Facts(0, 0, 0, List.of());
 
         Bytes encode() {
             Bytes content = new ByteWriter(MOST_BYTES)
                     .raw(TAG)
                     .u64(differsAt)
                     .u64(cleanFrom)
-                    .u64(wrongBase)
+                    .u64(rightBase)
+                    .list(quorum, (voter, out) -> out.u32(voter))
                     .toBytes();
             return Bytes.concat(content, Hash.of(content).bytes());
         }
@@ -52,7 +54,7 @@ public final class StateStanding {
         static Facts decode(Bytes file) throws MalformedException {
             ByteReader in = new ByteReader(file);
             in.raw(TAG.length());
-            Facts read = new Facts(in.u64(), in.u64(), in.u64());
+            Facts read = new Facts(in.u64(), in.u64(), in.u64(), in.list(Integer.BYTES, ByteReader::u32));
             if (!read.encode().equals(file)) {
                 throw new MalformedException("its checksum is wrong");
             }
@@ -68,9 +70,9 @@ public final class StateStanding {
         this.facts = stored;
     }
 
-    /** As {@link #outvoted}, for a member that is stopped. Blocks. */
-    public static boolean wasOutvoted(Disk disk, int group) {
-        return read(disk, group).cleanFrom() == NEVER;
+    /** Whether a stopped member would be outvoted after a start from its snapshot at {@code index}. Blocks. */
+    public static boolean wasOutvoted(Disk disk, int group, long index) {
+        return index < read(disk, group).cleanFrom();
     }
 
     private static Facts read(Disk disk, int group) {
@@ -84,15 +86,14 @@ public final class StateStanding {
                     group,
                     FILE,
                     e.getMessage());
-            return new Facts(1, NEVER, 0);
+            return new Facts(1, NEVER, 0, List.of());
         }
     }
 
-    /** A replica begins with the state at {@code index}, in the epoch whose base is at {@code boundary}. */
-    synchronized void begins(long index, long boundary) {
-        base = boundary;
+    /** A replica begins with the state at {@code index}. */
+    synchronized void begins(long index) {
         if (index < facts.cleanFrom()) {
-            outvotedAt(facts.differsAt());
+            outvoted(new Outvoted(facts.quorum(), facts.differsAt()));
         }
     }
 
@@ -114,15 +115,20 @@ public final class StateStanding {
     /** Whether others may get the snapshot at {@code index}. */
     boolean vouchesFor(long index) {
         Facts now = facts;
-        return !outvoted() && (index == base ? index != now.wrongBase() : index >= now.cleanFrom());
+        return !outvoted() && (index >= now.cleanFrom() || index == now.rightBase());
     }
 
-    synchronized void outvotedAt(long index) {
-        facts = new Facts(Math.max(index, facts.differsAt()), NEVER, facts.wrongBase());
+    /** The voters that have last outvoted this member. */
+    List<Integer> quorum() {
+        return facts.quorum();
     }
 
-    synchronized void baseDiffers(long index) {
-        facts = new Facts(facts.differsAt(), facts.cleanFrom(), index);
+    synchronized void outvoted(Outvoted found) {
+        facts = new Facts(Math.max(found.index(), facts.differsAt()), NEVER, facts.rightBase(), found.by());
+    }
+
+    synchronized void baseIsRight(long index) {
+        facts = new Facts(facts.differsAt(), facts.cleanFrom(), index, facts.quorum());
     }
 
     /**
@@ -134,7 +140,11 @@ public final class StateStanding {
     synchronized boolean confirmed(long index, long newestSnapshot) {
         boolean current = outvoted() && index >= facts.differsAt();
         if (current) {
-            facts = new Facts(facts.differsAt(), Math.max(facts.differsAt(), newestSnapshot + 1), facts.wrongBase());
+            facts = new Facts(
+                    facts.differsAt(),
+                    Math.max(facts.differsAt(), newestSnapshot + 1),
+                    facts.rightBase(),
+                    facts.quorum());
         }
         return current;
     }

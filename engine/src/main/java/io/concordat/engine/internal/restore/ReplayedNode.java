@@ -8,6 +8,7 @@ import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.replica.StateStanding;
+import io.concordat.protocol.LogStart;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Objects;
@@ -63,11 +64,16 @@ public final class ReplayedNode implements SavedStates {
 
     private static LogReplay.Result replay(Disk disk, StoredLog log, LogReplay.Code code, String name)
             throws IOException {
-        if (StateStanding.wasOutvoted(disk, log.history().group())) {
+        LogStart start = log.start();
+        if (StateStanding.wasOutvoted(
+                disk,
+                log.history().group(),
+                start == null ? 0 : start.snapshot().index())) {
             // Not refused, because it may be the only member that is left.
             LOG.warn(
-                    "group {}: the state of this member has differed from that of a quorum, and was not repaired. The"
-                            + " new cluster continues with it. If you can, recover another member or restore a backup.",
+                    "group {}: the state of this member has differed from that of a quorum, and its snapshot is from"
+                            + " before the repair. The new cluster may continue with that state."
+                            + " If you can, recover another member or restore a backup.",
                     name);
         }
         try {

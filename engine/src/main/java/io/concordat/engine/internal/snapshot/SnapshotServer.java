@@ -142,7 +142,7 @@ public final class SnapshotServer {
             if (ours.index() == theirs.index() && !ours.root().equals(theirs.manifest())) {
                 String wrong = "REPLICAS HAVE DIVERGED: at index " + ours.index() + " the state of node " + by
                         + " has the hash " + theirs.manifest() + ", here it is " + ours.root()
-                        + ". A member that differs from a quorum repairs itself; `concordat health` names it."
+                        + ". A member that differs from a quorum repairs itself; `concordat status` names it."
                         + " The cause is a state machine that is not deterministic, or another build on one node";
                 LOG.error(wrong);
                 return wrong;
