@@ -102,7 +102,7 @@ final class ObservedMachine implements StateMachine {
     /** That value also carries the damage that the simulator inflicts. */
     private void storeLast(CommandPosition position) {
         if (epoch == 0) {
-            invariants.states.executesInFirstEpoch(node, position.order(), build);
+            invariants.states.executesInFirstEpoch(node, position.index(), build);
         }
         store(LAST_COMMAND, monitor.damage.stored(raw(LAST_COMMAND, 0), position.order()));
     }

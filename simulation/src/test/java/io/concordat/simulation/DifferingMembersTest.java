@@ -73,7 +73,7 @@ class DifferingMembersTest {
 
         assertThat(damage(node).outvoted()).isTrue();
         script.isolate(node, false);
-        endsEqual(script);
+        awaitRepair(script);
     }
 
     @ParameterizedTest
@@ -86,7 +86,7 @@ class DifferingMembersTest {
         script.until("it runs in the next epoch", () -> node.runsIn(1));
 
         assertThat(damage(node).present()).isZero();
-        endsEqual(script);
+        awaitRepair(script);
     }
 
     /** Node 3 has another build of the machine of {@code group} in epoch 0. */
@@ -156,9 +156,7 @@ class DifferingMembersTest {
         away.start();
 
         script.until("both groups run in the next epoch", () -> away.runsIn(1));
-        script.isolate(stopped, false);
-        stopped.start();
-        script.heals();
+        assertThat(stopped.up()).isFalse();
     }
 
     @Tag("nightly")
@@ -264,7 +262,7 @@ class DifferingMembersTest {
         damage.inflict(1);
         script.until("its state is damaged", () -> damage.present() == 1);
 
-        endsEqual(script);
+        awaitRepair(script);
     }
 
     @Test

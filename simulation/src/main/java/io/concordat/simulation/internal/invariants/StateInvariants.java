@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.invariants;
 
-import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,14 +17,14 @@ public final class StateInvariants {
         this.checks = checks;
     }
 
-    /** All replicas execute a command of epoch 0 with the same files. {@code order} is its position. */
-    public void executesInFirstEpoch(int node, long order, int build) {
-        int known = firstBuilds.computeIfAbsent(order, same -> build);
+    /** All replicas execute a command of epoch 0 with the same files.  */
+    public void executesInFirstEpoch(int node, long index, int build) {
+        int known = firstBuilds.computeIfAbsent(index, same -> build);
         checks.require(
                 known == build,
                 "agreed-rules",
-                () -> "node " + node + " executes entry " + CommandPosition.indexOf(order) + " with the files of build "
-                        + build + ", and it was agreed under build " + known);
+                () -> "node " + node + " executes entry " + index + " with the files of build " + build
+                        + ", and it was agreed under build " + known);
     }
 
     /** The simulator has damaged a state at {@code index}. */
