@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -26,15 +27,17 @@ public final class InputFile implements Closeable {
 
     private final Path name;
     private final PathTarget target;
-    private final FileChannel channel;
+    /** No channel: an interrupt would close that, and programs read their files on any thread. */
+    private final InputStream stream;
+
     private final ByteArrayOutputStream head = new ByteArrayOutputStream();
-    private @Nullable FileChannel copy;
+    private @Nullable FileChannel whole;
     private boolean ended;
 
-    private InputFile(Path name, PathTarget target, FileChannel channel) {
+    private InputFile(Path name, PathTarget target, InputStream stream) {
         this.name = name;
         this.target = target;
-        this.channel = channel;
+        this.stream = stream;
     }
 
     /** Waits for the writer of a named pipe. Throws {@link ConfigRefused} for a directory. */
@@ -44,9 +47,9 @@ public final class InputFile implements Closeable {
             throw ConfigRefused.usage(name + " is a directory", "a file");
         }
         // Standard input may be a socket or a pipe of another user, which cannot be opened by name.
-        FileChannel channel =
-                target.descriptor() == 0 ? new FileInputStream(FileDescriptor.in).getChannel() : FileChannel.open(name);
-        return new InputFile(name, target, channel);
+        InputStream stream =
+                target.descriptor() == 0 ? new FileInputStream(FileDescriptor.in) : Files.newInputStream(name);
+        return new InputFile(name, target, stream);
     }
 
     public Path name() {
@@ -62,21 +65,22 @@ public final class InputFile implements Closeable {
 
     /** The first {@code most} bytes, or all if there are fewer. May be called again. */
     public Bytes first(int most) throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(Math.min(most, BLOCK_BYTES));
-        while (head.size() < most && read(block)) {
-            head.write(block.array(), 0, block.limit());
+        byte[] block = new byte[Math.min(most, BLOCK_BYTES)];
+        while (head.size() < most && !ended) {
+            head.write(block, 0, read(block));
         }
         return Bytes.wrap(head.toByteArray(), 0, Math.min(most, head.size()));
     }
 
-    private boolean read(ByteBuffer block) throws IOException {
+    /** Returns how many bytes it has read; 0 at the end. */
+    private int read(byte[] block) throws IOException {
         try {
-            ended = ended || channel.read(block.clear()) < 0;
+            int length = stream.read(block);
+            ended = length < 0;
+            return Math.max(0, length);
         } catch (IOException e) {
             throw new FileSystemException(name.toString(), null, FileErrors.reason(e));
         }
-        block.flip();
-        return !ended;
     }
 
     /**
@@ -84,10 +88,10 @@ public final class InputFile implements Closeable {
      * in {@code TMPDIR}. On Unix that file has no name, so even a killed process leaves nothing behind.
      */
     public FileChannel whole() throws IOException {
-        if (target.kind() == Kind.FILE) {
-            return channel;
+        if (whole == null && target.kind() == Kind.FILE) {
+            whole = FileChannel.open(name);
         }
-        if (copy == null) {
+        if (whole == null) {
             String variable = System.getenv().getOrDefault("TMPDIR", "");
             Path directory = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
             try {
@@ -97,17 +101,17 @@ public final class InputFile implements Closeable {
                 throw new IOException(Advice.with(why, "Name a file, or set TMPDIR to a directory with room."), e);
             }
         }
-        return copy;
+        return whole;
     }
 
     private FileChannel copyTo(Path temporary) throws IOException {
         FileChannel to = FileChannel.open(
                 temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
-        copy = to;
+        whole = to;
         writeAll(ByteBuffer.wrap(head.toByteArray()), to);
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-        while (read(block)) {
-            writeAll(block, to);
+        byte[] block = new byte[BLOCK_BYTES];
+        while (!ended) {
+            writeAll(ByteBuffer.wrap(block, 0, read(block)), to);
         }
         return to;
     }
@@ -120,11 +124,11 @@ public final class InputFile implements Closeable {
 
     @Override
     public void close() throws IOException {
-        if (copy != null) {
-            copy.close();
+        if (whole != null) {
+            whole.close();
         }
         if (target.descriptor() != 0) {
-            channel.close();
+            stream.close();
         }
     }
 }

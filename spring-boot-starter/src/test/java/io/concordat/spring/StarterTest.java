@@ -176,7 +176,7 @@ class StarterTest {
         init(1);
         Path missing = directory.resolve("typo/client.toml");
         refused("there is no file " + missing, "concordat.client.file=" + missing);
-        refused("cannot read " + directory, "concordat.client.file=" + directory);
+        refused(directory + " is a directory", "concordat.client.file=" + directory);
         refused("cluster.toml: key is missing", "concordat.client.file=" + directory.resolve("cluster.toml"));
     }
 
