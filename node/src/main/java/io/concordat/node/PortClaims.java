@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Keeps processes from choosing the same ports. A TCP port looks free before its node has started and while it restarts,
+ * Keeps processes from choosing the same ports. A TCP port looks free before its node starts and while it restarts,
  * so a process claims a whole block by binding the block's first UDP port. The claim ends with the process at the
  * latest. Not thread-safe.
  */

@@ -11,8 +11,8 @@ public final class Seeds {
     }
 
     /**
-     * Runs the seeds 1 to {@code least}, and further ones up to {@code most} until they have covered {@code enough}. Each
-     * must pass. What a seed covers changes with the code, so a fixed number would have to be much larger.
+     * Runs the seeds 1 to {@code least}, and further ones up to {@code most} until they have covered {@code enough}.
+     * Each must pass. What a seed covers changes with the code, so a fixed number would have to be much larger.
      */
     public static SimulationReport until(
             Simulation simulation, long least, long most, Predicate<SimulationReport> enough) {

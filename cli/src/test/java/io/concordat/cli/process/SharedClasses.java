@@ -25,8 +25,8 @@ import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes of the processes that tests start. Loading and verifying classes is most of the cost of such a process, so
- * a Maven build prepares them once, as the launcher does in a clone. Elsewhere the test's own class path is used.
+ * The classes of the processes that tests start. Loading and verifying classes is most of the cost of such a process,
+ * so a Maven build prepares them once, as the launcher does in a clone. Elsewhere the test's own class path is used.
  *
  * @param archive for class data sharing; null if there is none
  */

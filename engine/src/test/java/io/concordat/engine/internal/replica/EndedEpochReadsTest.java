@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The next epoch may write at once, so the epoch that has ended answers no read, not even one that it has confirmed. */
+/** The next epoch may write at once, so an epoch that has ended answers no read, not even a confirmed one. */
 class EndedEpochReadsTest {
     private final StepStage stage = new StepStage();
     private final ContractNode node = new ContractNode(stage);

@@ -6,7 +6,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.simulation.Workload;
-import io.concordat.simulation.internal.invariants.Invariants.ClientKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

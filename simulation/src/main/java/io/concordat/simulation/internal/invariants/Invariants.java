@@ -3,13 +3,11 @@ package io.concordat.simulation.internal.invariants;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
-import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.PromiseRules;
 import io.concordat.simulation.Workload;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -57,12 +55,5 @@ public final class Invariants {
     /** Of all epochs that a replica has begun, the oldest first. */
     public Collection<ReplicationInvariants> replications() {
         return Collections.unmodifiableCollection(epochs.values());
-    }
-
-    /** The keys of all enrolled clients, and what checks their signatures. */
-    public record ClientKeys(Verifier verifier, Set<Bytes> keys) {
-        public ClientKeys {
-            keys = Set.copyOf(keys);
-        }
     }
 }

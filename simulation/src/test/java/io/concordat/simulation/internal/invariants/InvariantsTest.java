@@ -17,7 +17,6 @@ import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
-import io.concordat.simulation.internal.invariants.Invariants.ClientKeys;
 import io.concordat.transport.Transport.Lane;
 import java.util.List;
 import java.util.Set;
