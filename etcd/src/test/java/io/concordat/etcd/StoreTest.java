@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Time and space, on a store whose clock the test sets. */
@@ -215,10 +216,11 @@ class StoreTest {
         assertThat(view.figures().bytes()).isLessThan(400);
     }
 
+    @Tag("seeds")
     @Test
     void damagedCommandsAreAnsweredAndARefusedOneChangesNothing() {
         Random random = new Random(1);
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < (Boolean.getBoolean("concordat.nightly") ? 5_000 : 1_500); i++) {
             byte[] command = StoreCommand.newBuilder()
                     .setTxn(new RandomRequests(random, view.revision()).txn(2))
                     .build()

@@ -14,15 +14,18 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FormingRulesTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
+    @Tag("seeds")
     @Test
     void foundersNeverHoldTwoClustersAndEndInOne() {
         int formedAgain = 0;
-        for (int seed = 0; seed < 3_000; seed++) {
+        int seeds = Boolean.getBoolean("concordat.nightly") ? 3_000 : 600;
+        for (int seed = 0; seed < seeds; seed++) {
             Random random = new Random(seed);
             int count = 2 + seed % 4;
             SimulatedFounders founders = new SimulatedFounders(count);
@@ -41,7 +44,7 @@ class FormingRulesTest {
         }
         assertThat(formedAgain)
                 .as("seeds in which every disk with the first cluster was lost")
-                .isGreaterThan(300);
+                .isGreaterThan(seeds / 10);
     }
 
     private static void disturb(SimulatedFounders founders, int count, Random random) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * cut at another effect of that incarnation, disk operations included. It must start again, recover and become equal to
  * the others.
  */
+@Tag("seeds")
 class InstallUnderPowerCutsTest {
     private static final long MILLI = 1_000_000;
 
@@ -31,7 +32,12 @@ class InstallUnderPowerCutsTest {
      * @param cutsBefore at least so many cuts happen before the log is replaced
      */
     private record Absence(
-            ProtocolFactory protocol, int nodes, long runMillis, long awayMillis, long coarse, int cutsBefore) {}
+            ProtocolFactory protocol, int nodes, long runMillis, long awayMillis, long coarse, int cutsBefore) {
+        /** An ordinary build cuts less often while the member still fetches the snapshot. */
+        long coarse(boolean installed) {
+            return installed ? coarse : Seeds.last(coarse / 3, coarse);
+        }
+    }
 
     @Test
     void aPowerCutAtAnyPointOfAnInstallLeavesAReplicaThatRecovers() {
@@ -47,7 +53,7 @@ class InstallUnderPowerCutsTest {
     private static void recovers(Absence absence) {
         int cutBefore = 0;
         int cutAfter = 0;
-        for (long effects = 0; cutAfter < 10; effects += 1 + effects / absence.coarse()) {
+        for (long effects = 0; cutAfter < 10; effects += 1 + effects / absence.coarse(cutAfter > 0)) {
             Run run = new Run(absence, effects);
             assertThat(run.cluster.invariants.checks.violations())
                     .as("power cut after %d effects", effects)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.node.PortAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,10 +29,12 @@ class ClusterUpTest {
                     .contains("node 3 has not joined: limits.name-bytes differs in cluster.toml: 16B at node 3");
 
             Files.writeString(file, equal);
-            shell.concordat("cluster down c").exits(0);
+            shell.inProcess("cluster down ./c/node-3").exits(0);
             assertThat(shell.concordat("cluster up c").exits(0).out()).contains("up: 3 nodes");
+            assertThat(shell.inProcess("cluster down ./c -o json").exits(0).object())
+                    .containsEntry("stopped", List.of(1L, 2L, 3L));
         } finally {
-            shell.concordat("cluster down c");
+            shell.inProcess("cluster down ./c");
         }
     }
 }
