@@ -167,8 +167,8 @@ public final class ClusterClient implements AutoCloseable {
      */
     CompletableFuture<Void> refreshLimits() {
         if (known != null && !closed && refreshing.isDone()) {
-            refreshing = ClusterChanges.through(this)
-                    .refresh(Duration.ofNanos(setup.timeouts().attempt()))
+            refreshing = ClusterChanges.refresh(
+                            this, Duration.ofNanos(setup.timeouts().attempt()))
                     .handleAsync((newest, failure) -> null, loop);
         }
         return refreshing;

@@ -95,6 +95,20 @@ class GrantsTest {
         }
     }
 
+    @Test
+    void theClientOfAnyGroupFollowsTheLimits() throws Exception {
+        admin.set(LIFE, "3600");
+        try (ConcordatClient client = connect()) {
+            ClusterClient tickets = ((ClientGroup) client.group("tickets")).client();
+            ClientSession session =
+                    tickets.openSession(Duration.ofDays(40), PATIENCE).get(60, SECONDS);
+            assertThat(session.timeToLive()).isEqualTo(ofMinutes(60));
+            assertThat(session.submit(Bytes.wrap(new byte[3 << 20]), PATIENCE).get(60, SECONDS))
+                    .asString()
+                    .contains("limits.bundle-bytes");
+        }
+    }
+
     /** A lock client of release 0.3 counts on the deadline in the reply. */
     @Test
     void noReplyPromisesALockForLongerThanItsSessionLasts() throws Exception {

@@ -286,6 +286,14 @@ final class ObservedMachine implements StateMachine {
     }
 
     @Override
+    public void restoredBefore(long floor, String earlierVersion) {
+        machine.restoredBefore(floor, earlierVersion);
+        if (services != null) {
+            services.restoredBefore(floor, earlierVersion);
+        }
+    }
+
+    @Override
     public @Nullable Frozen freeze() {
         return machine.freeze();
     }
