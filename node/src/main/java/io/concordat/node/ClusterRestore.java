@@ -252,13 +252,11 @@ public final class ClusterRestore {
     }
 
     private long floor(BackupHead head) {
-        FloorChoice choice = new FloorChoice(clock.instant(), leastFloor);
-        choice.compareWith(head.taken());
-        long earlier = RestoreFloor.of(head.configuration().settings());
-        // Only a restore hands over without a ready member. Release 0.3 has kept no floor; it was before the backup.
+        // Only a restore hands over without a ready member.
         boolean restored = head.history().epoch() > 0
                 && head.history().into(1).handover().ready().isEmpty();
-        return choice.after(earlier == 0 && restored ? FloorChoice.micros(head.taken()) : earlier);
+        return new FloorChoice(clock.instant(), leastFloor)
+                .afterBackup(RestoreFloor.of(head.configuration().settings()), restored, head.taken());
     }
 
     private static Path home(Path directory, int node) {

@@ -23,13 +23,38 @@ record FloorChoice(Instant now, long least) {
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
     /** A time beyond the years of a working clock counts as the nearest of them. */
-    static long micros(Instant time) {
+    private static long micros(Instant time) {
         Instant bounded = time.isAfter(LATEST) ? LATEST : time.isBefore(EARLIEST) ? EARLIEST : time;
         return ChronoUnit.MICROS.between(Instant.EPOCH, bounded);
     }
 
+    /**
+     * For a backup. Throws {@link ConfigRefused}.
+     *
+     * @param earlier the floor of the old cluster; 0 if it has kept none
+     * @param restored whether the old cluster was restored itself
+     */
+    long afterBackup(long earlier, boolean restored, Instant taken) {
+        if (!now.plus(CLOCK_SKEW).isBefore(taken)) {
+            return after(earlier, RestoreFloor.lead(earlier, micros(taken)));
+        }
+        // Either clock may be the wrong one.
+        LOG.warn(
+                "The backup was taken at {}, and this machine's clock shows {}. If this clock is behind and the"
+                        + " cluster was restored before, fences could repeat: correct the clock or pass --floor,"
+                        + " and restore again.",
+                taken,
+                now);
+        // Release 0.3 has kept no floor, but its restore was before the backup.
+        return after(earlier == 0 && restored ? micros(taken) : earlier);
+    }
+
     /** {@code earlier}: the floor of the old cluster. Throws {@link ConfigRefused}. */
     long after(long earlier) {
+        return after(earlier, 0);
+    }
+
+    private long after(long earlier, long lead) {
         if (least < 0 || least > micros(LATEST)) {
             throw ConfigRefused.usage(
                     "the floor " + least + " is no time in microseconds between 1970 and 2200",
@@ -42,27 +67,15 @@ record FloorChoice(Instant now, long least) {
                     "the right time, or --floor with the present time in microseconds since 1970"
                             + (earlier == 0 ? "" : ", above " + earlier));
         }
-        long floor = plausible ? Math.max(least, RestoreFloor.after(earlier, micros(now))) : least;
+        long floor = plausible ? Math.max(least, RestoreFloor.after(earlier, micros(now) + lead)) : least;
         if (floor > micros(now.plus(CLOCK_SKEW))) {
             LOG.warn(
-                    "The floor {} is ahead of this machine's clock ({}). Backups of the new cluster keep it. To restore"
-                            + " an older backup after the new cluster has run, pass --floor with a number above its"
-                            + " fences.",
+                    "The floor {} is ahead of this machine's clock ({}). Take a backup of the new cluster, which"
+                            + " keeps the floor. If you ever go back to a backup or member of the old cluster, pass"
+                            + " --floor with a number above the fences of the new one.",
                     floor,
                     now);
         }
         return floor;
-    }
-
-    /** Either clock may be the wrong one, and the time of a backup decides nothing. */
-    void compareWith(Instant taken) {
-        if (now.plus(CLOCK_SKEW).isBefore(taken)) {
-            LOG.warn(
-                    "The backup was taken at {}, and this machine's clock shows {}. If this clock is behind and the"
-                            + " cluster was restored before, fences could repeat: correct the clock or pass --floor,"
-                            + " and restore again.",
-                    taken,
-                    now);
-        }
     }
 }

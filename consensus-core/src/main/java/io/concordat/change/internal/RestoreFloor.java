@@ -13,6 +13,9 @@ public final class RestoreFloor {
     /** JSON parsers keep whole numbers exact up to here. As a time in microseconds it is the year 2255. */
     public static final long MOST = 1L << 53;
 
+    private static final long MINUTE_MICROS = 60_000_000;
+    private static final long DAY_MICROS = 24 * 60 * MINUTE_MICROS;
+
     private RestoreFloor() {}
 
     /** 0 for a cluster that was never restored, or only by release 0.3. */
@@ -26,6 +29,15 @@ public final class RestoreFloor {
      */
     public static Configuration keptIn(Configuration wanted, long floor) {
         return wanted.withRevision(Revisions.NEWEST).withSetting(KEY, Long.toString(floor));
+    }
+
+    /**
+     * What to add to the clock for a backup that was taken while its cluster's floor was ahead of the time. It depends
+     * on the backup alone, so restores of that backup follow the clock, also when the clock passes {@code earlier}. The
+     * further day is more than the cluster has counted before the backup.
+     */
+    public static long lead(long earlier, long takenMicros) {
+        return earlier > takenMicros + MINUTE_MICROS ? earlier - takenMicros + DAY_MICROS : 0;
     }
 
     /**
