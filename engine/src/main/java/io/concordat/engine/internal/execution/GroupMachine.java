@@ -56,6 +56,12 @@ public final class GroupMachine {
 
     private static final int TREE_REVISION = 3;
 
+    /** Under PBFT a primary that ignores a due batch is replaced, so all members must know {@link #batchDue}. */
+    private static final int RECORDED_TIME_REVISION = 4;
+
+    private static final long LEAST_UNRECORDED_NANOS = 5_000_000_000L;
+    private static final int RECORDS_PER_TIMER = 8;
+
     private final GroupContext context;
     private final int revision;
     private final long floor;
@@ -469,6 +475,19 @@ public final class GroupMachine {
     /** As {@link #nextDeadline}, from the machine's answer at the end of the last batch. */
     public long knownDeadline() {
         return Math.min(sessions.nextDeadline(), knownTimer());
+    }
+
+    /**
+     * When an idle group needs its next batch, given its next {@code deadline}. A new leader continues from the time of
+     * the last batch. So the time is also recorded on the way to a timer, or each election would start the wait again.
+     */
+    public long batchDue(long deadline) {
+        long timer = knownTimer();
+        if (revision < RECORDED_TIME_REVISION || timer == Long.MAX_VALUE) {
+            return deadline;
+        }
+        long now = facts.effectiveNanos();
+        return Math.min(deadline, now + Math.max(LEAST_UNRECORDED_NANOS, (timer - now) / RECORDS_PER_TIMER));
     }
 
     /** As {@link MerkleState#fingerprint}. It does not cover a structure of the machine's own. */

@@ -162,8 +162,12 @@ final class Applier {
             onLoop(this::noteEnd);
         } else if (applied > context.boundary().index() + 1
                 && applied >= context.opened().tail().index()) {
-            onLoop(() -> listener.applied(applied, machine().nextDeadline(), List.of()));
+            onLoop(() -> listener.applied(applied, batchDue(), List.of()));
         }
+    }
+
+    private long batchDue() {
+        return machine().batchDue(machine().nextDeadline());
     }
 
     private GroupMachine carry(EndedState from) {
@@ -240,7 +244,10 @@ final class Applier {
                 counters.batchTimes.accept(finished - before);
             }
             counters.applyNanos.add(finished - began);
-            listener.applied(machine().appliedIndex(), machine().knownDeadline(), entries.subList(0, executed));
+            listener.applied(
+                    machine().appliedIndex(),
+                    machine().batchDue(machine().knownDeadline()),
+                    entries.subList(0, executed));
         });
         if (mayRunInline && few(entries)) {
             runInlineIf(
@@ -304,7 +311,7 @@ final class Applier {
             while (!freezes.isEmpty() && freezes.firstKey() < applied) {
                 freezes.pollFirstEntry().getValue().forEach(waiting -> waiting.complete(null));
             }
-            listener.applied(applied, machine().nextDeadline(), List.of());
+            listener.applied(applied, batchDue(), List.of());
             then.run();
         });
     }
@@ -330,7 +337,7 @@ final class Applier {
             }
             divergence.restored(machine().appliedIndex(), machine().fingerprint());
             passed(machine().appliedIndex());
-            listener.applied(applied, machine().nextDeadline(), List.of());
+            listener.applied(applied, batchDue(), List.of());
             then.accept(applied);
         });
     }

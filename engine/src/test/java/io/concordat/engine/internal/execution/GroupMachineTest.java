@@ -10,6 +10,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
@@ -70,6 +71,25 @@ class GroupMachineTest {
         assertThatThrownBy(() -> group.batch(0))
                 .isInstanceOf(Invariant.Violation.class)
                 .hasMessageContaining("batch 3 applied to a state that ends at 1");
+    }
+
+    @Test
+    void anIdleGroupRecordsTheTimeOnItsWayToADistantTimer() {
+        long second = 1_000_000_000;
+        Settings newest = Revisions.with(Settings.NONE, Revisions.NEWEST);
+        Journal journal = new Journal();
+        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, newest, () -> journal);
+        assertThat(machine.batchDue(machine.nextDeadline())).isEqualTo(Long.MAX_VALUE);
+        Map.of(3L, 3L, 20L, 5L, 800L, 100L).forEach((timer, due) -> {
+            journal.deadlines.clear();
+            journal.deadlines.add(timer * second);
+            assertThat(machine.batchDue(machine.nextDeadline())).isEqualTo(due * second);
+        });
+
+        group.journal.deadlines.add(800 * second);
+        assertThat(group.machine.batchDue(group.machine.nextDeadline()))
+                .as("an earlier revision")
+                .isEqualTo(800 * second);
     }
 
     @Test
