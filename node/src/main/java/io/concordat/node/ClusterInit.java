@@ -2,6 +2,7 @@ package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
@@ -82,6 +83,7 @@ public record ClusterInit(
         List<GroupEntry> groups = groups(services, agreed.getOrDefault("groups", ""));
         agreed.keySet().removeAll(List.of("services", "protocol", "groups"));
         InitialLimits.addToCluster(agreed, groups.size(), Settings.of(settingsOf(ConfigKey.Scope.NODE)));
+        ConfigurationChecks.ofFrames(FrameLimits.of(ConfigKeys.limits(Settings.of(agreed)), entries.size()), null);
         ClusterFile cluster = new ClusterFile(
                         Bytes.wrap(id),
                         protocol,

@@ -5,11 +5,14 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Succession;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.files.BackupFile;
 import io.concordat.files.BackupHead;
 import io.concordat.files.ClientFile;
@@ -143,6 +146,7 @@ public final class ClusterRestore {
             Settings own = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
             Configuration wanted = wanted(saved, layout);
             HeapBudget.check(wanted.settings(), wanted.groups().size(), ConfigKeys.bytes(own, "jvm.heap"));
+            ConfigurationChecks.ofFrames(frames(wanted), frames(saved));
 
             SortedMap<Path, ClientFile> clients = clients(directory, layout.nodes());
             List<EnrolledClient> enrolled = new ArrayList<>(wanted.clients());
@@ -162,7 +166,7 @@ public final class ClusterRestore {
                 ClusterInit.requireNew(directory);
                 EpochHistory history = cluster.write(
                         node -> home(directory, node),
-                        group -> snapshots.of(group).load());
+                        group -> fitting(snapshots.of(group).load(), group.name(), saved, wanted));
                 for (Map.Entry<Path, ClientFile> client : clients.entrySet()) {
                     SecretFile.create(client.getKey(), client.getValue().write());
                 }
@@ -171,6 +175,22 @@ public final class ClusterRestore {
                 return cluster.result(indexes);
             });
         }
+    }
+
+    private static FrameLimits frames(Configuration of) {
+        return FrameLimits.of(
+                ConfigKeys.limits(of.settings()), of.roster().members().size());
+    }
+
+    /** As in a running cluster, a limit is not lowered below the state: the heap is planned by it. */
+    private static FrozenGroup fitting(FrozenGroup state, String group, Configuration saved, Configuration wanted) {
+        long bound = GroupLimits.of(wanted.settings(), group).state();
+        long used = state.view().bytes();
+        if (used > bound && bound < GroupLimits.of(saved.settings(), group).state()) {
+            throw ConfigRefused.usage(
+                    "group " + group + " holds " + used + " bytes, and would be limited to " + bound, "a higher limit");
+        }
+        return state;
     }
 
     /** No node starts without {@code node.toml}, and no command without {@code cluster.toml}. So they come last. */

@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
@@ -14,6 +15,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.HostAddress;
 import io.concordat.remote.Protocols;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Whether this build can run a configuration. Refusals are {@link ConfigRefused}. */
 final class ConfigurationChecks {
@@ -43,6 +45,14 @@ final class ConfigurationChecks {
             Protocols.named(protocol).check(configuration.membership(), configuration.settings(), limits);
         } catch (IllegalArgumentException e) {
             throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    /** For a new cluster. {@code before}: of the cluster that it continues, whose values it may keep. */
+    static void ofFrames(FrameLimits frames, @Nullable FrameLimits before) {
+        String tooLarge = before == null ? frames.violation() : frames.violationAfter(before);
+        if (tooLarge != null) {
+            throw ConfigRefused.usage(tooLarge, "limits that fit each other");
         }
     }
 

@@ -276,13 +276,22 @@ class ClusterRestoreTest {
     @Test
     void wrongOptionsAndAWrongClockAreRefusedBeforeAnythingIsWritten() {
         Map<String, ClusterRestore> wrong = Map.of(
-                "could repeat", ClusterRestore.from(saved).clock(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC)),
-                "in microseconds", ClusterRestore.from(saved).floor(Long.MAX_VALUE),
-                "--floor", ClusterRestore.from(saved).set("restore.floor", "5"),
-                "jvm.heap", ClusterRestore.from(saved).set("jvm.heep", "1GiB"),
-                "cannot be set", ClusterRestore.from(saved).set("services", "counter"),
-                "no protocol", ClusterRestore.from(saved).set("protocol", "paxos"),
-                "0 nodes", ClusterRestore.from(saved).nodes(0));
+                "could repeat",
+                ClusterRestore.from(saved).clock(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC)),
+                "in microseconds",
+                ClusterRestore.from(saved).floor(Long.MAX_VALUE),
+                "--floor",
+                ClusterRestore.from(saved).set("restore.floor", "5"),
+                "jvm.heap",
+                ClusterRestore.from(saved).set("jvm.heep", "1GiB"),
+                "cannot be set",
+                ClusterRestore.from(saved).set("services", "counter"),
+                "no protocol",
+                ClusterRestore.from(saved).set("protocol", "paxos"),
+                "a piece of a snapshot",
+                ClusterRestore.from(saved).nodes(1).set("limits.peer-frame-bytes", "256KiB"),
+                "0 nodes",
+                ClusterRestore.from(saved).nodes(0));
         wrong.forEach((message, restore) -> {
             assertThatThrownBy(() -> restore.into(home.resolve("again")))
                     .isInstanceOfSatisfying(ConfigRefused.class, e -> assertThat(e.asIllegalArgument())

@@ -7,6 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
@@ -123,10 +124,10 @@ final class ChangeReadiness {
         node.epochs().check(next);
         HostSetup setup = node.epochs().setup(next);
         setup.protocol().check(setup.genesis(), setup.settings(), setup.limits());
-        String tooLarge = isAlone(next)
-                ? null
-                : FrameLimits.violation(
-                        isAlone(groups.configuration()) ? null : groups.setup().limits(), setup.limits());
+        String tooLarge = FrameLimits.of(setup.limits(), next.roster().members().size())
+                .violationAfter(FrameLimits.of(
+                        groups.setup().limits(),
+                        groups.configuration().roster().members().size()));
         if (tooLarge != null) {
             throw new StartRefused(
                     ErrorCode.USAGE, Advice.with(tooLarge, "Set the limits that depend on each other in one command."));
@@ -143,10 +144,6 @@ final class ChangeReadiness {
                     "a change of this configuration needs " + bytes + " bytes, and limits.bundle-bytes allows " + room);
         }
         return setup;
-    }
-
-    private static boolean isAlone(Configuration configuration) {
-        return configuration.roster().members().size() == 1;
     }
 
     /** The heap is planned by the limits. A state above its limit could leave too little of it at the next start. */
