@@ -66,11 +66,6 @@ public final class ClusterChanges {
         return new ClusterChanges(client, member -> {}, Map.of());
     }
 
-    /** As {@link #refresh(Duration)}, for the client of any group. */
-    static CompletableFuture<Long> refresh(ClusterClient client, Duration timeout) {
-        return new ClusterChanges(client, member -> {}, Map.of()).refresh(timeout);
-    }
-
     /** While a change waits for a member, {@code listener} is called several times a second, as callbacks are. */
     public ClusterChanges onProgress(Consumer<MemberProgress> listener) {
         return new ClusterChanges(

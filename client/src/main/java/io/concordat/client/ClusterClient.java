@@ -166,10 +166,9 @@ public final class ClusterClient implements AutoCloseable {
      * and an idle client hears of no change. Completes normally within one attempt. Runs and completes on the loop.
      */
     CompletableFuture<Void> refreshLimits() {
-        if (known != null && !closed && refreshing.isDone()) {
-            refreshing = ClusterChanges.refresh(
-                            this, Duration.ofNanos(setup.timeouts().attempt()))
-                    .handleAsync((newest, failure) -> null, loop);
+        if (follower != null && !closed && refreshing.isDone()) {
+            // A further task of the loop, so that it runs after the one that enters a new epoch.
+            refreshing = follower.refreshAll(setup.timeouts().attempt()).thenRunAsync(() -> {}, loop);
         }
         return refreshing;
     }

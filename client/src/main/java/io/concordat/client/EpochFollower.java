@@ -4,12 +4,16 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
+import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +110,30 @@ final class EpochFollower {
     CompletableFuture<StatusReply> refresh(int node) {
         return nodes.status(node)
                 .thenCompose(status -> catchUp(node, status.getEpoch()).thenApply(done -> status));
+    }
+
+    /**
+     * Learns what the members can prove. Completes normally when a quorum has answered, because one of its voters has
+     * ended any epoch that is over. Otherwise when all have answered or failed, or after {@code timeoutNanos}.
+     */
+    CompletableFuture<Void> refreshAll(long timeoutNanos) {
+        Roster roster = known.history().roster();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Futures.whenDone(done, loop.schedule(timeoutNanos, () -> done.complete(null))::cancel);
+        List<Integer> voters = new ArrayList<>();
+        List<CompletableFuture<Void>> asked = new ArrayList<>();
+        for (ClusterMember member : roster.members()) {
+            asked.add(refresh(member.node()).thenRun(() -> {
+                if (member.voter()) {
+                    voters.add(member.node());
+                }
+                if (voters.size() >= roster.quorum()) {
+                    done.complete(null);
+                }
+            }));
+        }
+        Futures.whenDone(Futures.all(asked), () -> done.complete(null));
+        return done;
     }
 
     /** Completes normally when {@code node} has proved {@code epoch}, or has failed to. */
