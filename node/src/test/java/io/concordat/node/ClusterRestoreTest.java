@@ -157,6 +157,9 @@ class ClusterRestoreTest {
                 ConcordatAdmin admin = second.admin()) {
             assertThat(fenceOfANewGroup(second, admin)).isGreaterThan(fence);
             assertThat(second.file().settings().values()).doesNotContainKey("restore.floor");
+            assertThat(second.file().at(admin.configuration()).write())
+                    .as("what config export writes")
+                    .doesNotContain("restore.floor");
         }
     }
 

@@ -215,9 +215,12 @@ public record ClusterFile(
             out.append("\npublic-key = \"").append(key.toHex()).append("\"\n");
         });
         out.append("\n# Keys that differ from their defaults; `concordat config docs` lists all.\n[settings]\n");
-        settings.values()
-                .forEach((k, v) ->
-                        out.append(k).append(" = ").append(TomlFile.quoted(v)).append('\n'));
+        settings.values().forEach((k, v) -> {
+            // No client needs the floor, and those of release 0.3 refuse a key that they do not know.
+            if (!k.equals(RestoreFloor.KEY)) {
+                out.append(k).append(" = ").append(TomlFile.quoted(v)).append('\n');
+            }
+        });
         return out.toString();
     }
 
