@@ -30,8 +30,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Continues a cluster that has lost its quorum for good, from the directory of one stopped member.
@@ -49,6 +51,7 @@ public final class ClusterRecovery {
     private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
     private @Nullable Path secret;
     private long leastFloor;
+    private Consumer<String> warnings = LoggerFactory.getLogger(ClusterRecovery.class)::warn;
     private Runnable beforeStep = () -> {};
 
     private ClusterRecovery(Path home) {
@@ -81,6 +84,12 @@ public final class ClusterRecovery {
      */
     public ClusterRecovery floor(long least) {
         leastFloor = least;
+        return this;
+    }
+
+    /** Gets what an operator must know, such as clocks that contradict each other. By default it is logged. */
+    public ClusterRecovery onWarning(Consumer<String> listener) {
+        warnings = listener;
         return this;
     }
 
@@ -121,6 +130,11 @@ public final class ClusterRecovery {
         try (Disk disk = data.read(first.id(), directory.own().node())) {
             survivor = new Survivor(directory, disk, new MachineCatalog(machines, true)).replay();
         }
+        // Not refused, because it may be the only member that is left.
+        for (String group : survivor.outvoted()) {
+            warnings.accept("In group " + group + " the state of this member has differed from that of a quorum, and"
+                    + " the new cluster may continue with it. If you can, recover another member or restore a backup.");
+        }
         ClusterMember self = directory.self(directory.epochs().known()).asVoter(true);
         Configuration newest = survivor.configuration();
         // PBFT needs four members, and only a running cluster can add them.
@@ -132,7 +146,7 @@ public final class ClusterRecovery {
         if (admin != null) {
             clients.add(new EnrolledClient("", admin.key().publicKey(), true));
         }
-        long floor = new FloorChoice(Instant.now(), leastFloor).after(RestoreFloor.of(newest.settings()));
+        long floor = new FloorChoice(Instant.now(), leastFloor, warnings).after(RestoreFloor.of(newest.settings()));
         SuccessorCluster cluster = new SuccessorCluster(
                 alone.withClients(clients),
                 floor,

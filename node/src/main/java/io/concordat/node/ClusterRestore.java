@@ -40,7 +40,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the directory of a new cluster from a backup.
@@ -64,6 +66,7 @@ public final class ClusterRestore {
     private @Nullable Integer nodes;
     private @Nullable Path secret;
     private long leastFloor;
+    private Consumer<String> warnings = LoggerFactory.getLogger(ClusterRestore.class)::warn;
     private Clock clock = Clock.systemUTC();
 
     private ClusterRestore(Path file) {
@@ -111,6 +114,12 @@ public final class ClusterRestore {
      */
     public ClusterRestore floor(long least) {
         leastFloor = least;
+        return this;
+    }
+
+    /** Gets what an operator must know, such as clocks that contradict each other. By default it is logged. */
+    public ClusterRestore onWarning(Consumer<String> listener) {
+        warnings = listener;
         return this;
     }
 
@@ -275,7 +284,7 @@ public final class ClusterRestore {
         // Only a restore hands over without a ready member.
         boolean restored = head.history().epoch() > 0
                 && head.history().into(1).handover().ready().isEmpty();
-        return new FloorChoice(clock.instant(), leastFloor)
+        return new FloorChoice(clock.instant(), leastFloor, warnings)
                 .afterBackup(RestoreFloor.of(head.configuration().settings()), restored, head.taken());
     }
 

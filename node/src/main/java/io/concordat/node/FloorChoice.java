@@ -5,17 +5,14 @@ import io.concordat.files.ConfigRefused;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
 /**
  * Chooses the {@link RestoreFloor} of a restore or recovery, and tells the operator when clocks contradict each other.
  *
  * @param least the operator's lower bound; 0 for none
  */
-record FloorChoice(Instant now, long least) {
-    private static final Logger LOG = LoggerFactory.getLogger(FloorChoice.class);
-
+record FloorChoice(Instant now, long least, Consumer<String> warnings) {
     /** No cluster is older, so a clock before it was never set. */
     private static final Instant EARLIEST = Instant.parse("2025-01-01T00:00:00Z");
 
@@ -39,12 +36,9 @@ record FloorChoice(Instant now, long least) {
             return after(earlier, RestoreFloor.lead(earlier, micros(taken)));
         }
         // Either clock may be the wrong one.
-        LOG.warn(
-                "The backup was taken at {}, and this machine's clock shows {}. If this clock is behind and the"
-                        + " cluster was restored before, fences could repeat: correct the clock or pass --floor,"
-                        + " and restore again.",
-                taken,
-                now);
+        warnings.accept("The backup was taken at " + taken + ", and this machine's clock shows " + now
+                + ". If this clock is behind and the cluster was restored before, fences could repeat: correct the"
+                + " clock or pass --floor, and restore again.");
         // Release 0.3 has kept no floor, but its restore was before the backup.
         return after(earlier == 0 && restored ? micros(taken) : earlier);
     }
@@ -69,12 +63,9 @@ record FloorChoice(Instant now, long least) {
         }
         long floor = plausible ? Math.max(least, RestoreFloor.after(earlier, micros(now) + lead)) : least;
         if (floor > micros(now.plus(CLOCK_SKEW))) {
-            LOG.warn(
-                    "The floor {} is ahead of this machine's clock ({}). Take a backup of the new cluster, which"
-                            + " keeps the floor. If you ever go back to a backup or member of the old cluster, pass"
-                            + " --floor with a number above the fences of the new one.",
-                    floor,
-                    now);
+            warnings.accept("The floor " + floor + " is ahead of this machine's clock (" + now
+                    + "). Take a backup of the new cluster, which keeps the floor. If you ever go back to a backup or"
+                    + " member of the old cluster, pass --floor with a number above the fences of the new one.");
         }
         return floor;
     }

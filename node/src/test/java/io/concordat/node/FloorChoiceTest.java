@@ -12,7 +12,7 @@ class FloorChoiceTest {
     private static final long AT_BACKUP = TAKEN.toEpochMilli() * 1_000;
 
     private static long restoredAfter(Duration time, long earlier) {
-        return new FloorChoice(TAKEN.plus(time), 0).afterBackup(earlier, true, TAKEN);
+        return new FloorChoice(TAKEN.plus(time), 0, warning -> {}).afterBackup(earlier, true, TAKEN);
     }
 
     @Test

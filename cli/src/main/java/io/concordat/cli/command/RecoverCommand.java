@@ -85,7 +85,8 @@ public final class RecoverCommand extends ResultCommand {
             recovery.host(machine.substring(0, at), supplier(machine.substring(at + 1)));
         }
         secret.file().ifPresent(recovery::secret);
-        recovery.floor(floor.least);
+        Warnings warnings = new Warnings();
+        recovery.floor(floor.least).onWarning(warnings);
         if (!yes) {
             confirm();
         }
@@ -106,6 +107,7 @@ public final class RecoverCommand extends ResultCommand {
         Map<String, Object> facts = RestoreCommand.facts(made, home);
         facts.put("node", node);
         facts.put("members", members.json());
+        warnings.addTo(facts);
         output.result(
                 facts,
                 "recovered " + home + ": " + BackupCommand.upTo(made.indexes())

@@ -86,7 +86,8 @@ public final class RestoreCommand extends ResultCommand {
         }
         settings.forEach(restore::set);
         secret.file().ifPresent(restore::secret);
-        restore.floor(floor.least);
+        Warnings warnings = new Warnings();
+        restore.floor(floor.least).onWarning(warnings);
         RestoredCluster made = restore.into(directory);
         String advice = GroupSize.advice(made.protocol(), made.nodes().size());
         if (!advice.isEmpty()) {
@@ -96,6 +97,7 @@ public final class RestoreCommand extends ResultCommand {
         secret.file().ifPresent(given -> members.noteIfSecretIsVoid());
         Map<String, Object> facts = facts(made, directory);
         facts.put("members", members.json());
+        warnings.addTo(facts);
         output.result(
                 facts,
                 "made " + directory + ": " + made.nodes().size() + " nodes, " + made.protocol() + "; "

@@ -10,19 +10,18 @@ import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.replica.StateStanding;
 import io.concordat.protocol.LogStart;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What one stopped member has of its cluster: the state of each group after its whole log, and the configuration. */
 public final class ReplayedNode implements SavedStates {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplayedNode.class);
-
+    private final List<String> outvoted = new ArrayList<>();
     private final SortedMap<Integer, LogReplay.Result> groups = new TreeMap<>();
     private final SortedMap<String, Long> indexes = new TreeMap<>();
     private final Configuration configuration;
@@ -62,19 +61,13 @@ public final class ReplayedNode implements SavedStates {
         }
     }
 
-    private static LogReplay.Result replay(Disk disk, StoredLog log, LogReplay.Code code, String name)
-            throws IOException {
+    private LogReplay.Result replay(Disk disk, StoredLog log, LogReplay.Code code, String name) throws IOException {
         LogStart start = log.start();
         if (StateStanding.wasOutvoted(
                 disk,
                 log.history().group(),
                 start == null ? 0 : start.snapshot().index())) {
-            // Not refused, because it may be the only member that is left.
-            LOG.warn(
-                    "group {}: the state of this member has differed from that of a quorum, and its snapshot is from"
-                            + " before the repair. The new cluster may continue with that state."
-                            + " If you can, recover another member or restore a backup.",
-                    name);
+            outvoted.add(name);
         }
         try {
             return LogReplay.run(disk, log, code);
@@ -85,6 +78,11 @@ public final class ReplayedNode implements SavedStates {
 
     public Configuration configuration() {
         return configuration;
+    }
+
+    /** The groups whose snapshot may hold a state that has differed from that of a quorum. */
+    public List<String> outvoted() {
+        return List.copyOf(outvoted);
     }
 
     /** 0 for a group of which the member has nothing. */
