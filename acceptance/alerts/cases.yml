@@ -55,6 +55,17 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, node: "2", group: main, condition: disk-full, severity: critical}
             exp_annotations: {summary: "Node 2 reports disk-full in group main. Read its log."}
+  # A member that has repaired itself between two scrapes.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_differed_index{job="concordat",node="3",group="main"}', values: 0 0 446}
+    alert_rule_test:
+      - {alertname: ConcordatStateDiffered, eval_time: 1m}
+      - alertname: ConcordatStateDiffered
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: "3", group: main, severity: critical}
+            exp_annotations: {summary: "The state of node 3 has differed from a quorum in group main. Read its log."}
   # One report is enough.
   - interval: 1m
     input_series:

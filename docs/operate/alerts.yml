@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} reports {{ $labels.condition }} in group {{ $labels.group }}. Read its log."
 
+      # A repair often ends between two scrapes.
+      - alert: ConcordatStateDiffered
+        expr: delta(concordat_differed_index[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The state of node {{ $labels.node }} has differed from a quorum in group {{ $labels.group }}. Read its log."
+
       - alert: ConcordatByzantineMember
         expr: concordat_byzantine_reports_total > 0
         labels: {severity: critical}

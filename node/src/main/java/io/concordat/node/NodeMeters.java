@@ -38,6 +38,10 @@ final class NodeMeters {
                     "lag.batches",
                     "committed batches not yet executed",
                     s -> Math.max(0, s.getCommitIndex() - s.getAppliedIndex())),
+            gauge(
+                    "differed.index",
+                    "where the state last differed from that of a quorum; 0 for never",
+                    StatusReply::getDifferedAt),
             gauge("snapshot.index", "newest snapshot", StatusReply::getSnapshotIndex),
             gauge("pending.bytes", "requests of clients from arrival to answer", StatusReply::getPendingBytes),
             gauge("sync.seconds", "median of the last 1,000 synced writes", s -> s.getSyncMicrosP50() / 1e6),

@@ -101,8 +101,8 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
 
     private String advice(Collection<List<Integer>> equal) {
         return equal.stream().anyMatch(nodes -> 2 * nodes.size() > answers.size())
-                ? "Stop the nodes of the minority, move their data directories aside and start them with empty ones:"
-                        + " the others fill them again"
+                ? "From release 0.4 on, a node that differs from a quorum repairs itself: keep its data directory, and"
+                        + " find the cause. See \"Differing states\" in docs/use/embed.md"
                 : "No state has a majority, so the state machine or its codec is probably not deterministic."
                         + " Correct that first, and keep all data directories";
     }

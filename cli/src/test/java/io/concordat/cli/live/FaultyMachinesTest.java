@@ -273,9 +273,9 @@ class FaultyMachinesTest {
         assertThat(log.list.toString())
                 .contains("group own: the state was replaced", "is kept aside as aside-manifest-");
         assertThat(reporting("keyed", Condition.REPAIRING)).isEmpty();
-        assertThat(read("member"))
+        assertThat(read("absent"))
                 .as("without a quorum of equal states the group goes on")
-                .isNotEmpty();
+                .isEqualTo("gone");
         await(() -> reporting("stuck", Condition.MACHINE_BLOCKED).equals(List.of(leader)));
         assertThat(reporting("stuck", Condition.STATES_DIFFER)).isEmpty();
         assertThat(nodes).noneMatch(Node::ready);

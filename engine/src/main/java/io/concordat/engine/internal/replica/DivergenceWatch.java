@@ -174,7 +174,8 @@ final class DivergenceWatch {
         if (!differing.isEmpty() && round >= nextWarning) {
             nextWarning = round + QUIET_ROUNDS;
             LOG.warn(
-                    "group {}: {}. Too few members differ to doubt the state here. Run `concordat health`.",
+                    "group {}: {}. Too few members differ to doubt the state here. `concordat status` shows"
+                            + " `differedAt` for a member that has repaired itself.",
                     group,
                     describe(differing));
         }

@@ -33,6 +33,7 @@ final class DueSnapshots {
 
     private final SnapshotStore store;
     private final String group;
+    private final int groupId;
     private final SnapshotSchedule schedule;
     private final Loop loop;
     private final long epochBoundary;
@@ -58,6 +59,7 @@ final class DueSnapshots {
     DueSnapshots(ReplicaContext context, Consumer<Event> ended) {
         HostSetup setup = context.setup();
         this.store = context.store();
+        this.groupId = context.groupId();
         this.group = context.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
         this.schedule = new SnapshotSchedule(setup.settings(), stride, Pace.NONE);
@@ -195,10 +197,11 @@ final class DueSnapshots {
         try {
             SnapshotWriter.writeAside(store, machine.freezeDurably().guardedBy(views.calls()), metadata(machine));
             LOG.warn(
-                    "group {}: the differing state at index {} is kept aside as {}",
+                    "group {}: the differing state at index {} is kept aside as {} in data/snapshots/{}",
                     group,
                     last.index(),
-                    store.asideFile());
+                    store.asideFile(),
+                    groupId);
         } catch (IOException | MachineFailure | UncheckedIOException e) {
             LOG.error("group {}: the differing state cannot be kept aside: {}", group, e.getMessage());
         }
