@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
+import io.concordat.error.internal.Advice;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
@@ -35,6 +36,9 @@ import java.util.stream.Collectors;
 public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
     /** A pipe can be read only once, and a node needs its secret both to form a cluster and to serve it. */
     private static final Map<Path, ClusterSecret> FROM_PIPES = new ConcurrentHashMap<>();
+
+    private static final String WITHOUT_SECRET =
+            "Check the secret. If it was revoked, connect with the file of a client, as with `--cluster DIR`.";
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -116,9 +120,10 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
                             cluster,
                             new ClientFile(secret.administrator(cluster.first().id()), true));
                 } else if (refused || deadline - System.nanoTime() <= 0) {
-                    throw new ClientException(
-                            refused ? ErrorCode.WRONG_IDENTITY : ErrorCode.NO_QUORUM,
-                            "no cluster was found: " + reasons(all, answers));
+                    String why = "no cluster was found: " + reasons(all, answers);
+                    throw refused
+                            ? new ClientException(ErrorCode.WRONG_IDENTITY, Advice.with(why, WITHOUT_SECRET))
+                            : new ClientException(ErrorCode.NO_QUORUM, why);
                 }
             }
         }
