@@ -26,6 +26,12 @@ public interface ServiceFront {
     default void check(Context context) throws StartRefused {}
 
     /**
+     * As {@link #check}, before the node agrees to another address on its machine. The front still runs in {@code now},
+     * and would then be started in {@code moved}.
+     */
+    default void checkMove(Context now, Context moved) throws StartRefused {}
+
+    /**
      * Called when the node runs and its group mounts the service. The node closes the result before it stops, and when
      * it is removed. After a change of its address it closes the result and calls this again.
      *

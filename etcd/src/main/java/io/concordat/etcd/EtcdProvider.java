@@ -49,6 +49,11 @@ public final class EtcdProvider implements ServiceProvider {
         }
 
         @Override
+        public void checkMove(Context now, Context moved) throws StartRefused {
+            RunningEndpoint.checkMove(now, moved);
+        }
+
+        @Override
         public AutoCloseable start(Context context) throws StartRefused {
             return RunningEndpoint.start(context, views, true);
         }

@@ -270,7 +270,7 @@ class ClusterTest {
 
     /** Services cannot be removed again, and a node does not start without its port. */
     @Test
-    void theServiceIsNotAddedWhereItsPortCouldNotBeOpened() throws Exception {
+    void theServiceIsNeitherAddedNorMovedWhereItsPortCouldNotBeOpened() throws Exception {
         create("raft", 1, "counter");
         Path own = home.resolve("node-1/node.toml");
         String plain = Files.readString(own);
@@ -287,6 +287,14 @@ class ClusterTest {
             }
             assertThat(admin.set("services", "counter,etcd").epoch()).isEqualTo(1);
             whenAvailable(() -> client(1).range("key: 'k'"));
+
+            int base = PortAllocator.freeRun(10);
+            MemberAddress moved = new MemberAddress("127.0.0.1", base, base + 1);
+            try (ServerSocket taken = new ServerSocket(base + 3, 1, InetAddress.getLoopbackAddress())) {
+                assertThatThrownBy(() -> admin.move(1, moved))
+                        .hasMessageContainingAll("USAGE", taken.getLocalPort() + " cannot be opened");
+            }
+            assertThat(admin.move(1, moved).epoch()).isEqualTo(2);
         }
     }
 

@@ -181,10 +181,10 @@ public final class ClusterRecovery {
 
     /** Beside a cluster that works, a recovered one would give each lock a second holder. */
     private static void requireNoQuorum(NodeDirectory directory) {
-        if (OtherMembers.haveQuorum(directory)) {
+        String sign = OtherMembers.signOfService(directory);
+        if (sign != null) {
             throw ConfigRefused.usage(
-                    "the other members are running and have a quorum, so a recovery would make a second cluster;"
-                            + " nothing was changed",
+                    sign + ", so a recovery would make a second cluster; nothing was changed",
                     "a start of this member, or a stop of all members for good before `concordat recover`");
         }
     }

@@ -129,6 +129,7 @@ final class NetworkEpochs extends NodeEpochs {
         if (!Succession.awaitsSuccessor(next)
                 && !agreed.equals(agreed.at(next.host(), next.peerPort(), next.clientPort()))) {
             new AddressTrial(listening, parts.own()).require(next);
+            fronts.checkMove(next);
         }
     }
 

@@ -3,6 +3,7 @@ package io.concordat.node;
 import io.concordat.api.Node;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.config.Limits;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,7 +36,7 @@ final class ServiceFronts implements AutoCloseable {
     private final Map<Mount, Optional<ServiceFront>> known = new ConcurrentHashMap<>();
     private final Map<Mount, AutoCloseable> running = new HashMap<>();
     /** By the name of the group; null until the node runs. */
-    private @Nullable Function<String, ServiceFront.Context> contexts;
+    private @Nullable Function<String, Around> contexts;
 
     private List<Mount> mounted = List.of();
     private boolean closed;
@@ -58,7 +60,7 @@ final class ServiceFronts implements AutoCloseable {
 
     /** Starts and stops fronts so that they match the services that {@code cluster} names now. */
     synchronized void follow(Node node, Supplier<ClusterFile> cluster, IntPredicate voters) throws StartRefused {
-        Function<String, ServiceFront.Context> around = group -> new Around(node, group, cluster, voters, this);
+        Function<String, Around> around = group -> new Around(node, group, cluster, voters, this);
         contexts = around;
         List<GroupEntry> groups = closed ? List.of() : cluster.get().groups();
         mounted = groups.stream()
@@ -97,6 +99,18 @@ final class ServiceFronts implements AutoCloseable {
         }
     }
 
+    /** Refuses if a front that runs could not follow this node to the address of {@code moved}. */
+    synchronized void checkMove(ClusterMember moved) throws StartRefused {
+        for (Mount mount : running.keySet()) {
+            Around now = Objects.requireNonNull(contexts).apply(mount.group());
+            try {
+                front(mount).orElseThrow().checkMove(now, now.with(ClusterFile.entry(moved)));
+            } catch (StartRefused e) {
+                throw new StartRefused(ErrorCode.USAGE, String.valueOf(e.getMessage()), e);
+            }
+        }
+    }
+
     @Override
     public synchronized void close() {
         closed = true;
@@ -112,6 +126,16 @@ final class ServiceFronts implements AutoCloseable {
     private record Around(
             Node node, String group, Supplier<ClusterFile> file, IntPredicate voters, ServiceFronts fronts)
             implements ServiceFront.Context {
+        Around with(ClusterFile.NodeEntry moved) {
+            ClusterFile now = file.get();
+            List<ClusterFile.NodeEntry> nodes = now.nodes().stream()
+                    .map(entry -> entry.node() == moved.node() ? moved : entry)
+                    .toList();
+            ClusterFile later = new ClusterFile(
+                    now.id(), now.protocol(), nodes, now.clients(), now.admins(), now.groups(), now.settings());
+            return new Around(node, group, () -> later, voters, fronts);
+        }
+
         @Override
         public Bytes cluster() {
             return file.get().id();

@@ -37,12 +37,16 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A cluster that continues the state of another one. It has a new id and new member keys, so no old member can join it
  * and no old signature counts in it. Groups, settings and the keys of clients stay.
  */
 final class SuccessorCluster {
+    private static final Logger LOG = LoggerFactory.getLogger(SuccessorCluster.class);
+
     private final SortedMap<Integer, Ed25519Key> keys = new TreeMap<>();
     private final SortedMap<Integer, Signer> signers = new TreeMap<>();
     private final Configuration next;
@@ -93,7 +97,7 @@ final class SuccessorCluster {
 
     /**
      * {@code secret} if it may have power again, else null. A switch to PBFT has revoked it only because that protocol
-     * cannot have one. An operator who has revoked it under Raft had another reason.
+     * cannot have one. The history does not tell whether an operator had revoked it before, hence the warning below.
      */
     static @Nullable Path rightful(@Nullable Path secret, Configuration old, EpochHistory history) {
         // The founders of init have no names. A cluster that 0.3 has restored has them from epoch 1 on.
@@ -107,10 +111,17 @@ final class SuccessorCluster {
     /** The key of a secret follows from the cluster's id, so the old one is of no use. */
     private static List<EnrolledClient> clients(Configuration wanted, Bytes id, @Nullable Path secret) {
         List<EnrolledClient> clients = new ArrayList<>(wanted.clients());
-        clients.removeIf(EnrolledClient::isOfSecret);
+        boolean hadPower = clients.removeIf(EnrolledClient::isOfSecret);
         if (secret != null && !wanted.roster().byzantine()) {
             Ed25519Key key = FormingPlan.secret(secret.toString()).administrator(id);
             clients.add(new EnrolledClient(EnrolledClient.SECRET, key.publicKey(), true));
+            if (!hadPower) {
+                LOG.warn(
+                        "The old cluster had no valid secret, and the one in {} is an administrator of the new cluster."
+                                + " If it was revoked because others know it, run `concordat client revoke {}`.",
+                        secret,
+                        EnrolledClient.SECRET);
+            }
         }
         return clients;
     }

@@ -90,6 +90,14 @@ class ClusterRecoveryTest {
             cluster.add(1);
             Bytes id = cluster.file().id();
             assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("have a quorum");
+
+            Bytes key = ClientFile.read(cluster.home(3).resolve(ClientFile.NAME))
+                    .key()
+                    .publicKey();
+            try (ConcordatAdmin admin = cluster.admin()) {
+                admin.withClientKeysOfNodes(Map.of(3, key)).remove(3);
+            }
+            assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("refuse the key");
             assertThat(cluster.file().id()).isEqualTo(id);
         }
     }

@@ -81,6 +81,20 @@ public final class RunningEndpoint implements AutoCloseable {
         }
     }
 
+    /** As {@link #check}, but a port that the running endpoint holds is no obstacle. */
+    public static void checkMove(ServiceFront.Context now, ServiceFront.Context moved) throws StartRefused {
+        InetSocketAddress from = new EtcdSettings(now).address();
+        EtcdSettings settings = new EtcdSettings(moved);
+        InetSocketAddress to = settings.address();
+        boolean wildcard =
+                from.getAddress().isAnyLocalAddress() || to.getAddress().isAnyLocalAddress();
+        if (from.equals(to) || (wildcard && from.getPort() == to.getPort())) {
+            SslContext unused = settings.tls(to);
+        } else {
+            check(moved);
+        }
+    }
+
     private static StartRefused cannotOpen(InetSocketAddress address, IOException e) {
         String why = Causes.plain(e.getCause() == null ? e : e.getCause());
         String where = address.getHostString() + ":" + address.getPort();
