@@ -146,6 +146,11 @@ public final class ClusterRecovery {
         if (admin != null) {
             clients.add(new EnrolledClient("", admin.key().publicKey(), true));
         }
+        ClientFile program =
+                hasRevokedKey(alone) ? new ClientFile(Ed25519Key.generate(new SecureRandom()), false) : null;
+        if (program != null) {
+            clients.add(new EnrolledClient("", program.key().publicKey(), false));
+        }
         long floor = new FloorChoice(Instant.now(), leastFloor, warnings).after(RestoreFloor.of(newest.settings()));
         SuccessorCluster cluster = new SuccessorCluster(
                 alone.withClients(clients),
@@ -156,6 +161,9 @@ public final class ClusterRecovery {
         if (admin != null) {
             SecretFile.create(fresh.resolve(ClientFile.ADMIN), admin.write());
         }
+        if (program != null) {
+            SecretFile.create(fresh.resolve(ClientFile.NAME), program.write());
+        }
         swap.commit(first.id(), cluster.result(survivor.indexes()));
     }
 
@@ -163,6 +171,16 @@ public final class ClusterRecovery {
     private boolean hasAdministrator(ClusterFile first, Configuration newest) {
         Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
         return isAdministrator(home, newest) || (shared != null && isAdministrator(shared, newest));
+    }
+
+    /** The last survivor may be a member that was removed, and that has lost its client key with the removal. */
+    private boolean hasRevokedKey(Configuration newest) {
+        try {
+            Bytes key = ClientFile.read(home.resolve(ClientFile.NAME)).key().publicKey();
+            return newest.clients().stream().noneMatch(client -> client.key().equals(key));
+        } catch (ConfigRefused missingOrDamaged) {
+            return false;
+        }
     }
 
     private static boolean isAdministrator(Path directory, Configuration newest) {

@@ -146,8 +146,10 @@ final class HomeSwap {
         DurableFiles.createDirectories(kept);
         DurableFiles.replace(kept.resolve(NodeFile.NAME), Files.readString(home.resolve(NodeFile.NAME)));
         move(home.resolve(ClusterFile.NAME), kept);
-        if (Files.exists(home.resolve(WHOLE).resolve(ClientFile.ADMIN))) {
-            move(home.resolve(ClientFile.ADMIN), kept);
+        for (String identity : List.of(ClientFile.ADMIN, ClientFile.NAME)) {
+            if (Files.exists(home.resolve(WHOLE).resolve(identity))) {
+                move(home.resolve(identity), kept);
+            }
         }
         for (Path entry : Volume.list(home)) {
             if (String.valueOf(entry.getFileName()).matches("data|epochs|origin|node(-\\p{XDigit}{16})?\\.key")) {

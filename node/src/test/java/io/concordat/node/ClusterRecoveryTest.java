@@ -109,12 +109,17 @@ class ClusterRecoveryTest {
         String text = new ClientFile(Ed25519Key.generate(new SecureRandom()), true).write();
         Files.delete(cluster.directory.resolve(ClientFile.ADMIN));
         SecretFile.create(stale, text);
+        Path program = cluster.home(1).resolve(ClientFile.NAME);
+        Files.writeString(program, new ClientFile(Ed25519Key.generate(new SecureRandom()), false).write());
         Path kept = cluster.home(1)
                 .resolve("before-recovery-" + cluster.file().id().toHex().substring(0, 8));
 
         recovery(cluster.home(1)).run();
 
         assertThat(kept.resolve(ClientFile.ADMIN)).hasContent(text);
+        assertThat(kept.resolve(ClientFile.NAME)).exists();
+        assertThat(cluster.file().clients())
+                .contains(ClientFile.read(program).key().publicKey());
         try (cluster;
                 ConcordatAdmin admin = ConcordatAdmin.connect(stale)) {
             cluster.startAll().add(0);
