@@ -169,7 +169,10 @@ record Survey(
     }
 
     static ErrorCode agreedRefusal(Map<Integer, ClientException> failures, Roster roster, ErrorCode otherwise) {
-        List<ErrorCode> refusals = failures.values().stream()
+        // At the address of a learner that has not joined, its predecessor may answer with another key.
+        List<ErrorCode> refusals = failures.entrySet().stream()
+                .filter(each -> roster.voter(each.getKey()).isPresent())
+                .map(Map.Entry::getValue)
                 .filter(ClientException::isFinal)
                 .map(ClientException::code)
                 .toList();

@@ -121,6 +121,17 @@ class ClusterChangesTest {
     }
 
     @Test
+    void onlyVotersDecideWhyAChangeHasNoQuorum() {
+        Roster roster = nodes.present.withMember(member(5, false)).roster();
+        ClientException foreign = new ClientException(ErrorCode.WRONG_IDENTITY, "another key");
+
+        assertThat(Survey.agreedRefusal(Map.of(5, foreign), roster, ErrorCode.NO_QUORUM))
+                .isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(Survey.agreedRefusal(Map.of(4, foreign), roster, ErrorCode.NO_QUORUM))
+                .isEqualTo(ErrorCode.WRONG_IDENTITY);
+    }
+
+    @Test
     void aVoterGetsItsAddressBackWhenItsSuccessorIsRemoved() {
         Roster before = beginSuccessionOfTheFourth();
         assertThat(done(changes.remove(5, TIMEOUT), SOON).roster()).isEqualTo(before);

@@ -156,6 +156,7 @@ public final class ClusterRecovery {
                 alone.withClients(clients),
                 floor,
                 SuccessorCluster.rightful(secret, newest, directory.epochs().known()));
+        cluster.warnOfRevivedSecret(newest, warnings);
         Path fresh = swap.begin();
         cluster.write(node -> fresh, survivor);
         if (admin != null) {

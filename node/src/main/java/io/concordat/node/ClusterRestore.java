@@ -170,6 +170,7 @@ public final class ClusterRestore {
             }
             SuccessorCluster cluster =
                     new SuccessorCluster(keyed, floor(backup.head()), SuccessorCluster.rightful(secret, saved, past));
+            cluster.warnOfRevivedSecret(saved, warnings);
 
             return OutputDirectory.fill(directory, () -> {
                 ClusterInit.requireNew(directory);

@@ -34,19 +34,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A cluster that continues the state of another one. It has a new id and new member keys, so no old member can join it
  * and no old signature counts in it. Groups, settings and the keys of clients stay.
  */
 final class SuccessorCluster {
-    private static final Logger LOG = LoggerFactory.getLogger(SuccessorCluster.class);
-
     private final SortedMap<Integer, Ed25519Key> keys = new TreeMap<>();
     private final SortedMap<Integer, Signer> signers = new TreeMap<>();
     private final Configuration next;
@@ -97,7 +94,7 @@ final class SuccessorCluster {
 
     /**
      * {@code secret} if it may have power again, else null. A switch to PBFT has revoked it only because that protocol
-     * cannot have one. The history does not tell whether an operator had revoked it before, hence the warning below.
+     * cannot have one. The history does not tell whether an operator had revoked it before, hence a warning.
      */
     static @Nullable Path rightful(@Nullable Path secret, Configuration old, EpochHistory history) {
         // The founders of init have no names. A cluster that 0.3 has restored has them from epoch 1 on.
@@ -111,17 +108,10 @@ final class SuccessorCluster {
     /** The key of a secret follows from the cluster's id, so the old one is of no use. */
     private static List<EnrolledClient> clients(Configuration wanted, Bytes id, @Nullable Path secret) {
         List<EnrolledClient> clients = new ArrayList<>(wanted.clients());
-        boolean hadPower = clients.removeIf(EnrolledClient::isOfSecret);
+        clients.removeIf(EnrolledClient::isOfSecret);
         if (secret != null && !wanted.roster().byzantine()) {
             Ed25519Key key = FormingPlan.secret(secret.toString()).administrator(id);
             clients.add(new EnrolledClient(EnrolledClient.SECRET, key.publicKey(), true));
-            if (!hadPower) {
-                LOG.warn(
-                        "The old cluster had no valid secret, and the one in {} is an administrator of the new cluster."
-                                + " If it was revoked because others know it, run `concordat client revoke {}`.",
-                        secret,
-                        EnrolledClient.SECRET);
-            }
         }
         return clients;
     }
@@ -133,6 +123,15 @@ final class SuccessorCluster {
                 .filter(member -> member.name().matches("[\\w.-]{1,128}"))
                 .forEach(member -> names.put(member.key(), member.name()));
         return names;
+    }
+
+    /** If a secret has power that had none in {@code old}. */
+    void warnOfRevivedSecret(Configuration old, Consumer<String> warnings) {
+        if (next.clients().stream().anyMatch(EnrolledClient::isOfSecret)
+                && old.clients().stream().noneMatch(EnrolledClient::isOfSecret)) {
+            warnings.accept("The old cluster had no valid secret, and the given one is an administrator of the new"
+                    + " cluster. If others know it, run `concordat client revoke cluster-secret`.");
+        }
     }
 
     ClusterFile first() {
