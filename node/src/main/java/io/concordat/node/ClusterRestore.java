@@ -195,7 +195,7 @@ public final class ClusterRestore {
     /** As in a running cluster, a limit is not lowered below the state: the heap is planned by it. */
     private static FrozenGroup fitting(FrozenGroup state, String group, Configuration saved, Configuration wanted) {
         long bound = GroupLimits.of(wanted.settings(), group).state();
-        long used = state.view().bytes();
+        long used = state.stateBytes();
         if (used > bound && bound < GroupLimits.of(saved.settings(), group).state()) {
             throw ConfigRefused.usage(
                     "group " + group + " holds " + used + " bytes, and would be limited to " + bound, "a higher limit");

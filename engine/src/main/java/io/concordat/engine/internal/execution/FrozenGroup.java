@@ -82,6 +82,11 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
         return own == null ? this : new FrozenGroup(index, effectiveNanos, view, new GuardedView(own, calls, index));
     }
 
+    /** The size of the keyed state, as {@code limits.state-bytes} counts it. */
+    public long stateBytes() {
+        return view.heapBytes();
+    }
+
     /** The state hash alone. */
     public Hash root() {
         return content().root();
