@@ -29,6 +29,14 @@ module io.concordat.core {
             io.concordat.remote,
             io.concordat.simulation,
             io.concordat.storage;
+    exports io.concordat.config.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.node,
+            io.concordat.pbft,
+            io.concordat.raft,
+            io.concordat.remote,
+            io.concordat.simulation;
     exports io.concordat.error.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
 import io.concordat.config.Limits;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.crypto.Signer;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.HostRuntime;
@@ -64,7 +65,7 @@ public record ClientSetup(
 
     /** How many nodes may fail while the group continues. */
     int toleratedFaults() {
-        return (nodes.size() - 1) / (replies.everyMember() ? 3 : 2);
+        return FaultModel.of(replies.everyMember()).tolerated(nodes.size());
     }
 
     /**

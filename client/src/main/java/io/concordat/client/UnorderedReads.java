@@ -3,7 +3,7 @@ package io.concordat.client;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.IdempotentRequests.Request;
 import io.concordat.client.Messages.Answer;
-import io.concordat.config.Membership.Quorum;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.error.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +73,8 @@ final class UnorderedReads {
             ordered.ask(request, result);
             return;
         }
-        ReadTally tally = new ReadTally(setup.nodes(), quorum(setup.nodes().size()));
+        ReadTally tally = new ReadTally(
+                setup.nodes(), FaultModel.BYZANTINE.quorum(setup.nodes().size()));
         setup.nodes().stream().filter(node -> !client.isConnected(node)).forEach(tally::refused);
         if (tally.canAgreeWithout(absent)) {
             Read read = new Read(request, result, tally, now);
@@ -89,11 +90,6 @@ final class UnorderedReads {
             send(voters, query, request);
         }
         ordered.ask(request, result);
-    }
-
-    /** Any two sets of this size share a correct voter: 2f+1 of 3f+1, and 4 of 5. */
-    private static int quorum(int voters) {
-        return (voters + Quorum.byzantineFaults(voters)) / 2 + 1;
     }
 
     private long send(Connection voters, Bytes query, Request request) {

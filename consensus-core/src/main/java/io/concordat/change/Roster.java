@@ -5,6 +5,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
+import io.concordat.config.internal.FaultModel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -52,12 +53,12 @@ public record Roster(String protocol, List<ClusterMember> members) {
 
     /** Of so many voters, at least one is correct. */
     public int oneCorrect() {
-        return 1 + (byzantine() ? Membership.Quorum.byzantineFaults(voters().size()) : 0);
+        return FaultModel.of(byzantine()).oneCorrect(voters().size());
     }
 
     /** Any two sets of so many voters share a correct one. */
     public int quorum() {
-        return (voters().size() + oneCorrect() - 1) / 2 + 1;
+        return FaultModel.of(byzantine()).quorum(voters().size());
     }
 
     /** The voters, as protocols and logs know them. */

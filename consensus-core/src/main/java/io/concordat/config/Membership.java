@@ -4,6 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.config.internal.FaultModel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +100,7 @@ public record Membership(long epoch, List<Member> members, List<Bytes> clientKey
 
         /** A majority: any two sets of this size among {@code n} share a member. */
         public static int majority(int n) {
-            return n / 2 + 1;
+            return FaultModel.CRASH.quorum(n);
         }
 
         /** How many crashed members {@code n} replicas tolerate under Raft. */
@@ -109,7 +110,7 @@ public record Membership(long epoch, List<Member> members, List<Bytes> clientKey
 
         /** How many Byzantine members {@code n} replicas tolerate: the largest f with n >= 3f+1. */
         public static int byzantineFaults(int n) {
-            return (n - 1) / 3;
+            return FaultModel.BYZANTINE.tolerated(n);
         }
     }
 }

@@ -5,8 +5,8 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
-import io.concordat.config.Membership.Quorum;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.RecordOp;
 import java.util.List;
@@ -158,7 +158,7 @@ public interface ProtocolFactory {
 
         /** How many equal replies make a result. */
         public int matchingReplies(int members) {
-            return this == LEADER ? 1 : Quorum.byzantineFaults(members) + 1;
+            return FaultModel.of(everyMember()).oneCorrect(members);
         }
 
         /** By how much cluster time may run ahead of a client's clock, besides the drift between clocks. */

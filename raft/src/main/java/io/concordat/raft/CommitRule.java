@@ -1,6 +1,6 @@
 package io.concordat.raft;
 
-import io.concordat.config.Membership.Quorum;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.raft.RaftLog.TermIndex;
 import java.util.Arrays;
 
@@ -11,7 +11,7 @@ final class CommitRule {
     /** The largest value that a majority has reached; {@code reached} holds one value per voter and gets sorted. */
     static long majorityReached(long[] reached) {
         Arrays.sort(reached);
-        return reached[reached.length - Quorum.majority(reached.length)];
+        return reached[reached.length - FaultModel.CRASH.quorum(reached.length)];
     }
 
     /**

@@ -5,7 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Membership.Member;
-import io.concordat.config.Membership.Quorum;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -124,7 +124,7 @@ final class Leader implements RoleState {
         for (FollowerProgress progress : followers.values()) {
             haveSpace -= progress.full ? 1 : 0;
         }
-        return core.isFull() || haveSpace < Quorum.majority(voters.size());
+        return core.isFull() || haveSpace < FaultModel.CRASH.quorum(voters.size());
     }
 
     /** With a full disk this leader can only serve reads, so it transfers leadership to a member that has room. */

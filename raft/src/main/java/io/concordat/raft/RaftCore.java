@@ -2,7 +2,7 @@ package io.concordat.raft;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.config.Membership;
-import io.concordat.config.Membership.Quorum;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.ProtocolStart;
@@ -159,7 +159,7 @@ final class RaftCore {
 
     boolean isMajority(Collection<Integer> granted) {
         long votes = granted.stream().filter(members()::contains).count();
-        return votes >= Quorum.majority(members().members().size());
+        return votes >= FaultModel.CRASH.quorum(members().members().size());
     }
 
     boolean isOnlyMember() {

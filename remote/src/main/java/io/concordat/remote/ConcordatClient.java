@@ -8,6 +8,7 @@ import io.concordat.client.ClusterChanges;
 import io.concordat.client.ClusterClient;
 import io.concordat.client.MemberStatus;
 import io.concordat.client.internal.Futures;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
@@ -218,9 +219,8 @@ public final class ConcordatClient implements AutoCloseable {
     }
 
     private CompletableFuture<ClusterStatus> statusIn(ClusterFile present, Duration limit) {
-        int nodes = present.nodes().size();
-        int byzantine = Protocols.named(present.protocol()).replies().matchingReplies(nodes) - 1;
-        int quorum = (nodes + byzantine) / 2 + 1;
+        boolean byzantine = Protocols.named(present.protocol()).replies().everyMember();
+        int quorum = FaultModel.of(byzantine).quorum(present.nodes().size());
         return Futures.results(present.groups().stream()
                         .map(group -> MemberStatus.ofAll(clientGroup(group.name()), limit))
                         .toList())

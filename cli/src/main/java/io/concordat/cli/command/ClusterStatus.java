@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClusterClient;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
@@ -100,7 +101,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
     }
 
     private String advice(Collection<List<Integer>> equal) {
-        return equal.stream().anyMatch(nodes -> 2 * nodes.size() > answers.size())
+        return equal.stream().anyMatch(nodes -> nodes.size() >= FaultModel.CRASH.quorum(answers.size()))
                 ? "From release 0.4 on, a node that differs from a quorum repairs itself: keep its data directory, and"
                         + " find the cause. See \"Differing states\" in docs/use/embed.md"
                 : "No state has a majority, so the state machine or its codec is probably not deterministic."

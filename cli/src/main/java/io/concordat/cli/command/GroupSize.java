@@ -1,6 +1,6 @@
 package io.concordat.cli.command;
 
-import io.concordat.config.Membership.Quorum;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.remote.Protocols;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -42,7 +42,7 @@ final class GroupSize {
     private static int faults(String protocol, int nodes) {
         boolean byzantine = Protocols.names().contains(protocol)
                 && Protocols.named(protocol).replies().everyMember();
-        return byzantine ? Quorum.byzantineFaults(nodes) : Quorum.crashFaults(nodes);
+        return FaultModel.of(byzantine).tolerated(nodes);
     }
 
     /** Advice for a user who asks for more nodes than make a difference; empty when each of them does. */

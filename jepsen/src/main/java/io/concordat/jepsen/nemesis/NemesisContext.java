@@ -1,5 +1,6 @@
 package io.concordat.jepsen.nemesis;
 
+import io.concordat.config.internal.FaultModel;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.Network;
 import io.concordat.jepsen.cluster.TestedCluster;
@@ -119,8 +120,8 @@ public final class NemesisContext {
                 switch (choice) {
                     case ONE, LEADER -> 1;
                     // Less than a third, as PBFT tolerates, but at least one.
-                    case MINORITY -> Math.max(1, (all - 1) / 3);
-                    case MAJORITY -> all / 2 + 1;
+                    case MINORITY -> Math.max(1, FaultModel.BYZANTINE.tolerated(all));
+                    case MAJORITY -> FaultModel.CRASH.quorum(all);
                     case ALL -> all;
                 };
         if (choice == NodeChoice.LEADER) {
@@ -165,8 +166,8 @@ public final class NemesisContext {
     }
 
     private int spareNodes() {
-        return (nodes().size() - 1)
-                / (switchesProtocols || cluster.facts().protocol().equals("pbft") ? 3 : 2);
+        boolean byzantine = switchesProtocols || cluster.facts().protocol().equals("pbft");
+        return FaultModel.of(byzantine).tolerated(nodes().size());
     }
 
     /**

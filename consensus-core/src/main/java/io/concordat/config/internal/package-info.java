@@ -1,0 +1,5 @@
+/** The arithmetic of quorums, for all modules. */
+@NullMarked
+package io.concordat.config.internal;
+
+import org.jspecify.annotations.NullMarked;
