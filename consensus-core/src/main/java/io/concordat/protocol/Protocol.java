@@ -55,6 +55,22 @@ public interface Protocol {
     default void keepLogAfter(long index) {}
 
     /**
+     * At a leader, the progress of each other voter that is in contact. The engine decides which of them lag, and
+     * pauses between proposals until they have caught up. It does the same for learners, which it serves itself.
+     */
+    default List<MemberProgress> progressOfVoters() {
+        return List.of();
+    }
+
+    /**
+     * The longest pause that a leader may make between a decision and its next proposal, for a member that lags. The
+     * other members must not suspect a leader that waits so long.
+     */
+    default long longestPauseNanos() {
+        return 500_000_000;
+    }
+
+    /**
      * How long the next {@link Event.Tick} may be delayed, because no timer of this replica needs more precision; 0 for
      * the usual 10 ms. Asked again after each event, so that many idle groups cost little.
      */
