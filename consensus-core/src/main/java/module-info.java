@@ -49,6 +49,7 @@ module io.concordat.core {
     exports io.concordat.runtime.internal to
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.remote,

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.concordat.error.StartRefused;
+import io.concordat.etcd.internal.wire.Maintenance.HealthCheckRequest;
+import io.concordat.etcd.internal.wire.Maintenance.HealthCheckResponse;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -97,6 +100,21 @@ class SettingsTest {
         assertRefused(Map.of("etcd.qouta", "1MiB"), "perhaps etcd.quota");
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(Map.of("etcd.listen", "127.0.0.1:" + taken.getLocalPort()), "cannot be opened");
+        }
+    }
+
+    @Test
+    void healthIsReportedOnlyForTheServicesOfThePort() throws Exception {
+        try (EtcdServer server = EtcdServer.start(null, Map.of());
+                RawClient client = new RawClient(server.port())) {
+            Function<String, String> health = service -> client.ask(
+                    "grpc.health.v1.Health/Check",
+                    HealthCheckRequest.getDefaultInstance(),
+                    "service: '" + service + "'",
+                    HealthCheckResponse.getDefaultInstance());
+            assertThat(List.of(health.apply(""), health.apply("etcdserverpb.KV")))
+                    .allMatch(answer -> answer.startsWith("status: "));
+            assertThat(health.apply("etcdserverpb.K")).startsWith("NOT_FOUND");
         }
     }
 

@@ -1,4 +1,4 @@
-/** What the modules need to share a JVM with a program: threads, class loaders and versions of libraries. */
+/** What the modules need to fit their surroundings: threads, class loaders, versions of libraries and saved text. */
 @NullMarked
 package io.concordat.runtime.internal;
 

@@ -5,14 +5,11 @@ import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.wire.Maintenance.Member;
 import io.concordat.etcd.internal.wire.Store.Rules;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import java.io.File;
+import io.concordat.runtime.internal.Libraries;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -24,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of the endpoint. {@code concordat config docs} describes them. */
@@ -45,6 +41,11 @@ public final class EtcdSettings {
 
     /** Throws for any setting that cannot be used. */
     void check() throws StartRefused {
+        Libraries.require(
+                EtcdSettings.class,
+                "io.netty.channel.Channel",
+                "io.netty.channel.MultiThreadIoEventLoopGroup",
+                "io.netty:netty-transport 4.2 or newer for the etcd endpoint");
         try {
             checkAgreed(context.settings());
             Rules unused = rules();
@@ -93,7 +94,9 @@ public final class EtcdSettings {
             int port = hasPort ? Integer.parseInt(withPort.group(3)) : own.getPort() + AFTER_BASE_PORT;
             return new InetSocketAddress(InetAddress.getByName(host), port);
         } catch (UnknownHostException | IllegalArgumentException e) {
-            throw refused(
+            // At boot the name service may answer only later, so a supervisor should try again.
+            throw new StartRefused(
+                    e instanceof UnknownHostException ? ErrorCode.NOT_READY : ErrorCode.USAGE,
                     "the etcd endpoint cannot listen on '" + listen + "': " + e.getMessage()
                             + "; set etcd.listen to HOST or HOST:PORT",
                     e);
@@ -102,10 +105,10 @@ public final class EtcdSettings {
 
     /** Null for no TLS. Whoever reaches the port can read and write everything, so beyond loopback it is guarded. */
     @Nullable
-    SslContext tls(InetSocketAddress address) throws StartRefused {
-        File certificate = file("etcd.certificate");
-        File key = file("etcd.key");
-        File authorities = file("etcd.client-ca");
+    TlsFiles tls(InetSocketAddress address) throws StartRefused {
+        Path certificate = file("etcd.certificate");
+        Path key = file("etcd.key");
+        Path authorities = file("etcd.client-ca");
         boolean exposed = !address.getAddress().isLoopbackAddress();
         String where = "the etcd endpoint would listen on " + address.getHostString() + ", beyond loopback, without ";
         if (certificate == null && key == null && authorities == null) {
@@ -127,28 +130,13 @@ public final class EtcdSettings {
                     null);
         }
         try {
-            SslContextBuilder builder = SslContextBuilder.forServer(certificate, key)
-                    .sslProvider(SslProvider.JDK)
-                    // A client that offers both wants the gateway: gRPC offers only h2.
-                    .applicationProtocolConfig(new ApplicationProtocolConfig(
-                            ApplicationProtocolConfig.Protocol.ALPN,
-                            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                            "http/1.1",
-                            "h2"));
-            return (authorities == null
-                            ? builder
-                            : builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE))
-                    .build();
-        } catch (SSLException | IllegalArgumentException e) {
-            throw refused(
-                    "the TLS files of the etcd endpoint cannot be used: " + e.getMessage()
-                            + "; expected PEM files, and an unencrypted key in PKCS #8 (`openssl pkey` converts one)",
-                    e);
+            return new TlsFiles(certificate, key, authorities);
+        } catch (IOException e) {
+            throw refused("the TLS files of the etcd endpoint cannot be used: " + e.getMessage(), e);
         }
     }
 
-    private @Nullable File file(String setting) throws StartRefused {
+    private @Nullable Path file(String setting) throws StartRefused {
         String name = context.settings().text(setting, "");
         if (name.isEmpty()) {
             return null;
@@ -157,7 +145,7 @@ public final class EtcdSettings {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw refused(setting + " names " + file + ", which is no file that can be read", null);
         }
-        return file.toFile();
+        return file;
     }
 
     private static List<String> advertised(Settings settings) {

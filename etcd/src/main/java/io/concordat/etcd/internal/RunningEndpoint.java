@@ -12,10 +12,10 @@ import io.concordat.etcd.internal.calls.Calls;
 import io.concordat.etcd.internal.calls.StoreLink;
 import io.concordat.etcd.internal.port.EtcdPort;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.watch.WatchHub;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.limiter.LimiterClient;
-import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -72,7 +72,7 @@ public final class RunningEndpoint implements AutoCloseable {
         EtcdSettings settings = new EtcdSettings(context);
         settings.check();
         InetSocketAddress address = settings.address();
-        SslContext unused = settings.tls(address);
+        TlsFiles unused = settings.tls(address);
         try (ServerSocket trial = new ServerSocket()) {
             trial.setReuseAddress(true);
             trial.bind(address);
@@ -89,7 +89,7 @@ public final class RunningEndpoint implements AutoCloseable {
         boolean wildcard =
                 from.getAddress().isAnyLocalAddress() || to.getAddress().isAnyLocalAddress();
         if (from.equals(to) || (wildcard && from.getPort() == to.getPort())) {
-            SslContext unused = settings.tls(to);
+            TlsFiles unused = settings.tls(to);
         } else {
             check(moved);
         }
@@ -112,7 +112,7 @@ public final class RunningEndpoint implements AutoCloseable {
         EtcdSettings settings = new EtcdSettings(context);
         settings.check();
         InetSocketAddress address = settings.address();
-        SslContext tls = settings.tls(address);
+        TlsFiles tls = settings.tls(address);
         RunningEndpoint endpoint = new RunningEndpoint(views);
         Group group = context.node().group(context.group());
         Backend backend = new Backend(
@@ -138,7 +138,7 @@ public final class RunningEndpoint implements AutoCloseable {
         return endpoint;
     }
 
-    private void open(Backend backend, InetSocketAddress address, @Nullable SslContext tls, long progressNanos)
+    private void open(Backend backend, InetSocketAddress address, @Nullable TlsFiles tls, long progressNanos)
             throws IOException {
         StoreLink store = new StoreLink(backend, views, timers);
         WatchHub hub = new WatchHub(logging(watches), views::newest, store::header);

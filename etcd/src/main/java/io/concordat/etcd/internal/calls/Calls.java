@@ -136,8 +136,13 @@ public final class Calls {
                 "grpc.health.v1.Health/Check",
                 "",
                 health,
-                request -> CompletableFuture.completedFuture(HealthStream.status(store)));
-        stream("grpc.health.v1.Health/Watch", "", health, out -> new HealthStream(out, store));
+                request -> HealthStream.check(request, store, this::hasService));
+        stream("grpc.health.v1.Health/Watch", "", health, out -> new HealthStream(out, store, this::hasService));
+    }
+
+    /** The empty name stands for the whole port. */
+    private boolean hasService(String name) {
+        return name.isEmpty() || all.stream().anyMatch(call -> call.method().startsWith(name + "/"));
     }
 
     private <Q extends Message> void unary(

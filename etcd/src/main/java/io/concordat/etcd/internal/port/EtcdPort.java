@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The listening socket. grpc-java owns it, but gets a connection only when its first bytes are those of HTTP/2. */
@@ -40,7 +41,7 @@ public final class EtcdPort implements AutoCloseable {
     private final Server server;
 
     /** {@code tls}: null for none. */
-    public EtcdPort(InetSocketAddress address, @Nullable SslContext tls, List<Call<?>> calls, StoreLink store)
+    public EtcdPort(InetSocketAddress address, @Nullable Supplier<SslContext> tls, List<Call<?>> calls, StoreLink store)
             throws IOException {
         int threads = Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() / 2));
         loops = new MultiThreadIoEventLoopGroup(
@@ -81,10 +82,10 @@ public final class EtcdPort implements AutoCloseable {
 
     /** Stands before gRPC's own acceptor. */
     private final class Acceptor extends ChannelInboundHandlerAdapter {
-        private final @Nullable SslContext tls;
+        private final @Nullable Supplier<SslContext> tls;
         private final Consumer<ChannelPipeline> http;
 
-        Acceptor(@Nullable SslContext tls, Consumer<ChannelPipeline> http) {
+        Acceptor(@Nullable Supplier<SslContext> tls, Consumer<ChannelPipeline> http) {
             this.tls = tls;
             this.http = http;
         }
@@ -101,7 +102,7 @@ public final class EtcdPort implements AutoCloseable {
             // The first handler stays, so that a connection can be closed past all others.
             channel.pipeline().addLast(new ChannelInboundHandlerAdapter());
             if (tls != null) {
-                channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+                channel.pipeline().addLast(tls.get().newHandler(channel.alloc()));
             }
             channel.pipeline().addLast(new ProtocolSwitch(listening::fireChannelRead, http));
             ChannelFuture unused = loops.register(channel);
