@@ -10,6 +10,8 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.services.internal.UnknownService;
+import io.concordat.services.internal.legacy.FirstRevisionWording;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -122,7 +124,7 @@ public final class Services implements StateMachine {
                 command.bytes(),
                 Bytes.EMPTY,
                 (machine, prefix, own) -> answered(reach(machine).apply(new MountedCommand(command, prefix, own))));
-        return reply.isEmpty() ? unknown(command.bytes(), command.revision() == 1) : reply;
+        return reply.isEmpty() ? unknown(command.bytes(), FirstRevisionWording.orPresent(command)) : reply;
     }
 
     @Override
@@ -131,7 +133,7 @@ public final class Services implements StateMachine {
                 query.bytes(),
                 Bytes.EMPTY,
                 (machine, prefix, own) -> answered(machine.query(new Query(own, query.clusterNanos(), query.index()))));
-        return reply.isEmpty() ? unknown(query.bytes(), false) : reply;
+        return reply.isEmpty() ? unknown(query.bytes(), UnknownService.PRESENT) : reply;
     }
 
     private static Bytes answered(Bytes reply) {
@@ -139,13 +141,9 @@ public final class Services implements StateMachine {
         return new ByteWriter(1 + reply.length()).u8(ANSWERED).raw(reply).toBytes();
     }
 
-    /** Replies are part of the state, so each revision keeps its wording. */
-    private Bytes unknown(Bytes marked, boolean firstRevision) {
+    private Bytes unknown(Bytes marked, UnknownService wording) {
         Bytes prefix = prefixOf(marked);
-        String none = firstRevision ? "no service's name" : "no name of a service";
-        String but = firstRevision ? ", the request says " : ", but the request begins with ";
-        String wanted = prefix == null ? none : "\"" + name(prefix) + "\"";
-        Bytes text = Bytes.utf8("the group mounts " + names + but + wanted);
+        Bytes text = Bytes.utf8(wording.text(names, prefix == null ? null : name(prefix)));
         return new ByteWriter(1 + text.length()).u8(NO_SERVICE).raw(text).toBytes();
     }
 

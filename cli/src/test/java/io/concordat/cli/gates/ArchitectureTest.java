@@ -190,6 +190,7 @@ class ArchitectureTest {
                         "io.concordat.raft..",
                         "io.concordat.pbft..",
                         "io.concordat.services..state..",
+                        "io.concordat.services.internal.legacy..",
                         "io.concordat.etcd..state..")
                 .and()
                 .resideOutsideOfPackage("..wire..")

@@ -15,6 +15,7 @@ import io.concordat.services.counter.CounterMessages.CounterCommand;
 import io.concordat.services.counter.CounterMessages.CounterList;
 import io.concordat.services.counter.CounterMessages.CounterReply;
 import io.concordat.services.internal.ExpiringAdd;
+import io.concordat.services.internal.legacy.OldCounterCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -56,16 +57,13 @@ public final class Counters implements StateMachine {
     public Bytes apply(Command command) {
         CounterReply reply;
         try {
-            if (ExpiringAdd.is(command.bytes()) && command.revision() >= 3) {
-                return CounterMessages.encode(
-                        add(ExpiringAdd.decode(command.bytes(), nameBytes), command.clusterNanos()));
+            if (OldCounterCommands.applyTo(command)) {
+                reply = execute(OldCounterCommands.decode(command, nameBytes), command.clusterNanos());
+            } else if (ExpiringAdd.is(command.bytes())) {
+                reply = add(ExpiringAdd.decode(command.bytes(), nameBytes), command.clusterNanos());
+            } else {
+                reply = execute(CounterMessages.decode(command.bytes(), nameBytes), command.clusterNanos());
             }
-            CounterCommand decoded = CounterMessages.decode(command.bytes(), nameBytes);
-            if (command.revision() == 1
-                    && (decoded instanceof CounterCommand.Delete || decoded instanceof CounterCommand.Expire)) {
-                throw new MalformedException("no operation of revision 1");
-            }
-            reply = execute(decoded, command.clusterNanos());
         } catch (MalformedException e) {
             reply = CounterReply.refused(ErrorCode.MALFORMED, 0);
         }

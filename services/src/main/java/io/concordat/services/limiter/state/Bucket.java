@@ -20,27 +20,25 @@ import java.util.List;
  * bound of {@link RateLimit} holds over any time, whatever happens to clients.
  *
  * @param at cluster time up to which {@code used} was counted
- * @param secondRevision whether it was stored under the rules of engine revision 2
+ * @param rules those of the command that has last used it
  */
-record Bucket(RateLimit limit, long used, long at, List<Reservation> reservations, boolean secondRevision) {
+public record Bucket(RateLimit limit, long used, long at, List<Reservation> reservations, BucketRules rules) {
     /** The encoded length without reservations. */
     static final int MIN_BYTES = RateLimit.BYTES + 20;
 
-    private static final long MAX_GRACE_NANOS = 3_600_000_000_000L;
-
     /** Tokens that {@code holder} may spend until {@code ends}, in cluster time. */
-    record Reservation(Bytes holder, long tokens, long ends) {}
+    public record Reservation(Bytes holder, long tokens, long ends) {}
 
-    static Bucket full(RateLimit limit, long now) {
-        return new Bucket(limit, 0, now, List.of(), false);
+    public static Bucket full(RateLimit limit, long now) {
+        return new Bucket(limit, 0, now, List.of(), BucketRules.PRESENT);
     }
 
-    Bucket inSecondRevision(boolean second) {
-        return second == secondRevision ? this : new Bucket(limit, used, at, reservations, second);
+    public Bucket following(BucketRules other) {
+        return other.equals(rules) ? this : new Bucket(limit, used, at, reservations, other);
     }
 
     private Bucket with(long nowUsed, long time, List<Reservation> reserved) {
-        return new Bucket(limit, nowUsed, time, reserved, secondRevision);
+        return new Bucket(limit, nowUsed, time, reserved, rules);
     }
 
     /** The same bucket later: tokens have flowed back, and reservations that ended count as spent at their end. */
@@ -61,14 +59,8 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
         return with(bucket.used, bucket.at, List.copyOf(valid)).refilled(now);
     }
 
-    /**
-     * A client that was cut off can still return its tokens, for as long as they would need to flow back. If it is
-     * dead, that at most doubles the time for which they are missing.
-     */
     private long spentAt(Reservation reservation) {
-        return secondRevision
-                ? reservation.ends
-                : reservation.ends + Math.min(MAX_GRACE_NANOS, nanos(parts(reservation.tokens)));
+        return reservation.ends + rules.graceNanos(nanos(parts(reservation.tokens)));
     }
 
     /** More than a burst at once is possible only after the limit was lowered; the cap keeps sums within 64 bits. */
@@ -88,12 +80,12 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
 
     /** After {@code tokens} were taken, or were spent from a reservation. */
     Bucket spent(long tokens) {
-        long most = (secondRevision ? 2 : 1) * parts(limit.burst());
+        long most = rules.mostUsed(parts(limit.burst()));
         return with(Math.min(used + parts(tokens), most), at, reservations);
     }
 
     /** Under another limit, with as many tokens used as before. */
-    Bucket under(RateLimit other) {
+    public Bucket under(RateLimit other) {
         if (other.equals(limit)) {
             return this;
         }
@@ -105,7 +97,7 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
         // More than a burst cannot be used: the rest would only lengthen a wait that the new limit does not ask for.
         long most = other.burst() * other.partsPerToken();
         long capped = converted.min(BigInteger.valueOf(most)).longValueExact();
-        return new Bucket(other, capped, at, reservations, secondRevision);
+        return new Bucket(other, capped, at, reservations, rules);
     }
 
     /** A second bucket for the same name, in which the tokens used and reserved here are used. */
@@ -200,12 +192,12 @@ record Bucket(RateLimit limit, long used, long at, List<Reservation> reservation
                 .u64(each.ends));
     }
 
-    static Bucket decode(ByteReader in) throws MalformedException {
+    public static Bucket decode(ByteReader in) throws MalformedException {
         return new Bucket(
                 RateLimit.decode(in),
                 in.u64(),
                 in.u64(),
                 in.list(32, r -> new Reservation(r.raw(LimiterRequest.HOLDER_BYTES), r.u64(), r.u64())),
-                false);
+                BucketRules.PRESENT);
     }
 }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The stored limits by pattern: a name, or a prefix and {@code *}. */
-final class LimitTable {
+public final class LimitTable {
     private static final Bytes LIMITS = Bytes.utf8("l");
 
     private final KeyedState state;
@@ -32,7 +32,7 @@ final class LimitTable {
     }
 
     /** A {@code limit} of null removes the pattern. */
-    void store(Bytes pattern, @Nullable RateLimit limit) {
+    public void store(Bytes pattern, @Nullable RateLimit limit) {
         Bytes key = Bytes.concat(LIMITS, pattern).compact();
         if (limit == null) {
             state.remove(key);

@@ -9,6 +9,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Listed;
@@ -68,12 +69,14 @@ public final class Limiters implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
-        return answer(command.bytes(), command.clusterNanos(), command).encode();
+        return answer(command.bytes(), command.clusterNanos(), command, SecondRevisionLimiter.orPresent(command))
+                .encode();
     }
 
     @Override
     public Bytes query(Query query) {
-        return answer(query.bytes(), query.clusterNanos(), null).encode();
+        return answer(query.bytes(), query.clusterNanos(), null, LimiterRules.PRESENT)
+                .encode();
     }
 
     /** When the state is full, a new limit is refused without a rollback, which would open all services again. */
@@ -98,9 +101,8 @@ public final class Limiters implements StateMachine {
     }
 
     /** {@code command}: null for a query, which must not write. */
-    private LimiterReply answer(Bytes bytes, long now, @Nullable Command command) {
-        boolean second = command != null && command.revision() < 3;
-        boolean lease = !second && Lease.is(bytes);
+    private LimiterReply answer(Bytes bytes, long now, @Nullable Command command, LimiterRules rules) {
+        boolean lease = rules.isLease(bytes);
         LimiterRequest request;
         try {
             request = LimiterRequest.decode(lease ? Lease.asRenew(bytes) : bytes, nameBytes);
@@ -120,18 +122,18 @@ public final class Limiters implements StateMachine {
 
             @Override
             public LimiterReply on(Take take) {
-                return ifPermitted(command, take.limit() != null, () -> take(take, now, second));
+                return ifPermitted(command, take.limit() != null, () -> take(take, now, rules));
             }
 
             @Override
             public LimiterReply on(Renew renew) {
                 boolean setsLimit = renew.shares().stream().anyMatch(share -> share.limit() != null);
-                return ifPermitted(command, setsLimit, () -> renew(renew, now, second, lease));
+                return ifPermitted(command, setsLimit, () -> renew(renew, now, rules, lease));
             }
 
             @Override
             public LimiterReply on(Store store) {
-                return ifPermitted(command, true, () -> store(store, now, second));
+                return ifPermitted(command, true, () -> store(store, now, rules));
             }
         });
     }
@@ -148,26 +150,26 @@ public final class Limiters implements StateMachine {
     }
 
     /** The name's usage with a bucket for the limit that applies; null if none does. */
-    private Usage.@Nullable Selected select(Bytes name, @Nullable RateLimit given, long now, boolean second) {
+    private Usage.@Nullable Selected select(Bytes name, @Nullable RateLimit given, long now, LimiterRules rules) {
         RateLimit stored = limits().of(name);
         RateLimit limit = given == null ? stored : given;
         if (limit == null) {
             return null;
         }
         Usage usage = usages().find(name, now);
-        return second ? usage.selectOnly(limit, now) : usage.select(limit, limit.equals(stored), now);
+        return rules.select(usage, limit, limit.equals(stored), now);
     }
 
     private LimiterReply peek(Peek peek, long now) {
-        Usage.Selected found = select(peek.name(), peek.limit(), now, false);
+        Usage.Selected found = select(peek.name(), peek.limit(), now, LimiterRules.PRESENT);
         if (found == null) {
             return new LimiterReply.Refused(ErrorCode.NO_LIMIT);
         }
         return decision(peek.cost(), found.bucket(), found.bucket());
     }
 
-    private LimiterReply take(Take take, long now, boolean second) {
-        Usage.Selected found = select(take.name(), take.limit(), now, second);
+    private LimiterReply take(Take take, long now, LimiterRules rules) {
+        Usage.Selected found = select(take.name(), take.limit(), now, rules);
         if (found == null) {
             return new LimiterReply.Refused(ErrorCode.NO_LIMIT);
         }
@@ -176,7 +178,7 @@ public final class Limiters implements StateMachine {
         refusedCount += allowed ? 0 : 1;
         Bucket after = allowed ? found.bucket().spent(take.cost()) : found.bucket();
         Usage usage = found.with(after);
-        Usage noted = second ? usage : usage.notingCost(take.cost(), found.bucket(), now);
+        Usage noted = rules.notingCost(usage, take.cost(), found.bucket(), now);
         // A new bucket is kept after a refusal too: its tokens must begin to flow.
         if ((allowed && take.cost() > 0) || found.created() || noted.exactUntil() != usage.exactUntil()) {
             usages().keep(take.name(), noted, now);
@@ -192,12 +194,12 @@ public final class Limiters implements StateMachine {
                 after.resetAfter());
     }
 
-    private LimiterReply renew(Renew renew, long now, boolean second, boolean lease) {
+    private LimiterReply renew(Renew renew, long now, LimiterRules rules, boolean lease) {
         long ends = now + Math.min(renew.ttlNanos(), MAX_TTL_NANOS);
         List<Renewed.Granted> grants = new ArrayList<>(renew.shares().size());
         for (Renew.Share share : renew.shares()) {
             boolean named = !share.name().isEmpty() && share.name().length() <= nameBytes;
-            Usage.Selected found = named ? select(share.name(), share.limit(), now, second) : null;
+            Usage.Selected found = named ? select(share.name(), share.limit(), now, rules) : null;
             if (found == null) {
                 grants.add(new Renewed.Granted(0, 0, -1));
             } else {
@@ -211,12 +213,8 @@ public final class Limiters implements StateMachine {
         return new Renewed(grants);
     }
 
-    private LimiterReply store(Store store, long now, boolean second) {
-        if (second) {
-            limits().store(store.pattern(), store.limit());
-        } else {
-            usages().changeLimit(store.pattern(), store.limit(), now);
-        }
+    private LimiterReply store(Store store, long now, LimiterRules rules) {
+        rules.store(usages(), store.pattern(), store.limit(), now);
         return new LimiterReply.Stored();
     }
 

@@ -14,8 +14,6 @@ final class Renewal {
     /** Clients that may reserve tokens of one name at a time; others ask for each decision. */
     private static final int MAX_RESERVATIONS = 256;
 
-    private static final long SECOND = 1_000_000_000;
-
     /** The bucket without this client's reservation. */
     private final Bucket settled;
 
@@ -57,7 +55,7 @@ final class Renewal {
 
     /** For a plain {@link Renew}. Its client refuses a call that it has no tokens for, so it gets what it wants. */
     Result asAsked() {
-        return reserve(lowered() && !settled.secondRevision() ? 0 : holds, affordable());
+        return reserve(lowered() ? settled.rules().keptUnderLowerLimit(holds) : holds, affordable());
     }
 
     /** Whether the client holds more than a limit allows that was stored since its last renewal. */
@@ -77,10 +75,7 @@ final class Renewal {
         // Many clients that hold tokens and do not use them would take all.
         boolean few = wanted > 0 && settled.reserved() < limit.burst() / 4;
         long unasked = few ? Math.min(limit.burst() / 64, settled.remaining() / 4) : 0;
-        if (!settled.secondRevision()) {
-            // They are lost if the client dies, so no more than flow back in a second.
-            unasked = Math.min(unasked, SECOND / Math.max(1, limit.perNanos() / limit.rate()));
-        }
+        unasked = Math.min(unasked, settled.rules().mostUnasked(limit));
         return Math.max(unasked, Math.min(wanted, settled.remaining()));
     }
 }

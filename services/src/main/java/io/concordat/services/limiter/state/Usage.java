@@ -1,9 +1,5 @@
 package io.concordat.services.limiter.state;
 
-import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.ByteWriter;
-import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.internal.Lease;
 import java.util.ArrayList;
@@ -16,17 +12,13 @@ import org.jspecify.annotations.Nullable;
  * What one name has consumed: a bucket for each limit that is used with it. A new bucket begins with the tokens that
  * were consumed under the others, and counts only its own calls afterwards.
  *
- * <p>Revision 2 has one bucket for all limits, and stores only that. The encoding of revision 3 begins with a byte that
- * no rate begins with.
- *
  * @param stored follows the stored limit
  * @param given for limits that came with requests, the last one used first
  * @param exactUntil no tokens are leased before this cluster time
  */
-record Usage(@Nullable Bucket stored, List<Bucket> given, long exactUntil) {
-    static final Usage NONE = new Usage(null, List.of(), 0);
+public record Usage(@Nullable Bucket stored, List<Bucket> given, long exactUntil) {
+    public static final Usage NONE = new Usage(null, List.of(), 0);
 
-    private static final int FORMAT = 0x83;
     private static final int MAX_GIVEN = 4;
     private static final long EXACT_NANOS = 60_000_000_000L;
 
@@ -36,7 +28,7 @@ record Usage(@Nullable Bucket stored, List<Bucket> given, long exactUntil) {
      * @param usage the other buckets
      * @param created whether the name had no bucket under this limit
      */
-    record Selected(Usage usage, Bucket bucket, boolean isStored, boolean created) {
+    public record Selected(Usage usage, Bucket bucket, boolean isStored, boolean created) {
         /** All buckets, with {@code after} in place of the selected one. */
         Usage with(Bucket after) {
             if (isStored) {
@@ -51,15 +43,9 @@ record Usage(@Nullable Bucket stored, List<Bucket> given, long exactUntil) {
         }
     }
 
-    /** The rule of revision 2: the one bucket continues under {@code limit}. */
-    Selected selectOnly(RateLimit limit, long now) {
-        Bucket bucket = stored == null ? Bucket.full(limit, now) : stored.under(limit);
-        return new Selected(NONE, bucket.inSecondRevision(true), true, false);
-    }
-
     /** {@code isStored}: whether {@code limit} is the stored limit of the name. */
     Selected select(RateLimit limit, boolean isStored, long now) {
-        Bucket main = stored == null ? null : stored.inSecondRevision(false);
+        Bucket main = stored == null ? null : stored.following(BucketRules.PRESENT);
         if (main != null && (isStored || main.limit().equals(limit))) {
             return new Selected(this, main.under(limit), true, !main.limit().equals(limit));
         }
@@ -129,27 +115,5 @@ record Usage(@Nullable Bucket stored, List<Bucket> given, long exactUntil) {
 
     private Stream<Bucket> buckets() {
         return Stream.concat(Stream.ofNullable(stored), given.stream());
-    }
-
-    Bytes encode() {
-        ByteWriter out = new ByteWriter(96);
-        if (stored != null && stored.secondRevision()) {
-            stored.encode(out);
-        } else {
-            out.u8(FORMAT).optional(stored, Bucket::encode);
-            out.list(given, Bucket::encode).u64(exactUntil);
-        }
-        return out.toBytes();
-    }
-
-    static Usage decode(Bytes value) {
-        return (value.get(0) & 0xff) == FORMAT
-                ? Entry.decode(value, Usage::read)
-                : new Usage(Entry.decode(value, Bucket::decode).inSecondRevision(true), List.of(), 0);
-    }
-
-    private static Usage read(ByteReader in) throws MalformedException {
-        in.u8();
-        return new Usage(in.optional(Bucket::decode), in.list(Bucket.MIN_BYTES, Bucket::decode), in.u64());
     }
 }

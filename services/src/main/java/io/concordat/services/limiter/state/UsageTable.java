@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A changed limit counts from the moment it is stored. A prefix may cover more names than one command should
  * rewrite, so a timer converts the rest. Until then they are converted whenever they are read, as of that moment.
  */
-final class UsageTable {
+public final class UsageTable {
     private static final Bytes USAGES = Bytes.utf8("b");
     private static final Bytes SWEEP = Bytes.utf8("s");
     private static final Bytes CHANGE = Bytes.utf8("c");
@@ -61,9 +61,13 @@ final class UsageTable {
         this.limits = limits;
     }
 
+    public LimitTable limits() {
+        return limits;
+    }
+
     Usage find(Bytes name, long now) {
         Bytes found = state.get(Bytes.concat(USAGES, name));
-        return found == null ? Usage.NONE : current(name, Usage.decode(found), now);
+        return found == null ? Usage.NONE : current(name, UsageFormat.decode(found), now);
     }
 
     private Usage current(Bytes name, Usage stored, long now) {
@@ -83,7 +87,7 @@ final class UsageTable {
             state.remove(key);
             return;
         }
-        state.put(key, usage.encode());
+        state.put(key, UsageFormat.encode(usage));
         if (state.get(SWEEP) == null) {
             sweepAgain(now + SWEEP_PAUSE_NANOS, USAGES);
         }
@@ -117,10 +121,10 @@ final class UsageTable {
     private void convertSome(Change change, long now) {
         List<Entry> some = Entry.from(state, Bytes.concat(USAGES, change.prefix), change.from, AT_ONCE);
         for (Entry each : some) {
-            Usage before = Usage.decode(each.value());
+            Usage before = UsageFormat.decode(each.value());
             Usage after = converted(each.name(), before, change.storedAt);
             if (!after.equals(before)) {
-                state.put(each.key(), after.encode());
+                state.put(each.key(), UsageFormat.encode(after));
             }
         }
         if (some.size() < AT_ONCE) {
@@ -151,13 +155,13 @@ final class UsageTable {
     private void sweep(Bytes from, long now) {
         List<Entry> some = Entry.from(state, USAGES, from, AT_ONCE);
         for (Entry each : some) {
-            Usage stored = Usage.decode(each.value());
+            Usage stored = UsageFormat.decode(each.value());
             Usage current = current(each.name(), stored, now);
             if (current.idle(now)) {
                 state.remove(each.key());
             } else if (current.reservations() != stored.reservations()) {
                 // Until it is stored again, each read settles the ended reservations anew.
-                state.put(each.key(), current.encode());
+                state.put(each.key(), UsageFormat.encode(current));
             }
         }
         if (some.size() == AT_ONCE) {
@@ -176,7 +180,7 @@ final class UsageTable {
     List<Listed.Entry> list(Bytes prefix, Bytes after, int most, long now) {
         return Entry.after(state, USAGES, prefix, after, most).stream()
                 .map(each -> {
-                    Bucket bucket = current(each.name(), Usage.decode(each.value()), now)
+                    Bucket bucket = current(each.name(), UsageFormat.decode(each.value()), now)
                             .shown();
                     long remaining = Math.max(0, bucket.remaining());
                     return new Listed.Entry(each.name(), true, bucket.limit(), remaining, bucket.resetAfter());

@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A lock in use, with its holders and one queue of waiters: first come, first served, whatever they need. */
-final class Lock {
-    final Bytes name;
+public final class Lock {
+    public final Bytes name;
     /** As in {@link LockNeed}. */
     final int of;
 
-    final TreeMap<LockOwner, Hold> holds = new TreeMap<>();
+    public final TreeMap<LockOwner, Hold> holds = new TreeMap<>();
     /** By {@link QueueEntry#id}. */
     final TreeMap<Long, QueueEntry> queue = new TreeMap<>();
 
@@ -52,8 +52,8 @@ final class Lock {
     }
 
     /** A hold or a waiter with a deadline. They draw their ids from one counter, so (deadline, id) orders them all. */
-    abstract static class Timed implements Comparable<Timed> {
-        final long id;
+    public abstract static class Timed implements Comparable<Timed> {
+        public final long id;
         /** {@link Long#MAX_VALUE} for none. Only {@link LockTable} changes it, which has all deadlines in order. */
         long deadline = Long.MAX_VALUE;
 
@@ -79,7 +79,7 @@ final class Lock {
     }
 
     /** One owner holds one lock, once or several times. The id is the fence. */
-    static final class Hold extends Timed {
+    public static final class Hold extends Timed {
         final Lock lock;
         final OwnerState owner;
         final int permits;
@@ -127,13 +127,13 @@ final class Lock {
      * together. The entry remains when the acquisition that opened it leaves. Otherwise the others would fall behind
      * owners that wait for them, which is a deadlock without an arrival.
      */
-    static final class QueueEntry {
+    public static final class QueueEntry {
         final Lock lock;
         final OwnerState owner;
         /** The ticket that opened it. Queues are in this order. */
         final long id;
 
-        final TreeMap<Long, Waiter> waiters = new TreeMap<>();
+        public final TreeMap<Long, Waiter> waiters = new TreeMap<>();
         int permits;
 
         QueueEntry(Lock lock, OwnerState owner, long id) {
@@ -165,12 +165,12 @@ final class Lock {
      * @param asker the session that gets the answer, which may act for the session of the owner
      * @param client its key
      */
-    record Wait(Bytes asker, Bytes client, int permits, long timeToLive, long since, long acquisition) {}
+    public record Wait(Bytes asker, Bytes client, int permits, long timeToLive, long since, long acquisition) {}
 
     /** An acquisition that was not granted at once. The id is its ticket. */
-    static final class Waiter extends Timed {
+    public static final class Waiter extends Timed {
         final QueueEntry entry;
-        final Wait wait;
+        public final Wait wait;
 
         Waiter(long ticket, QueueEntry entry, Wait wait) {
             super(ticket);
@@ -180,10 +180,10 @@ final class Lock {
     }
 
     /** What one owner holds and waits for. */
-    static final class OwnerState {
+    public static final class OwnerState {
         final LockOwner id;
         final TreeMap<Bytes, Hold> holds = new TreeMap<>();
-        final TreeMap<Bytes, QueueEntry> entries = new TreeMap<>();
+        public final TreeMap<Bytes, QueueEntry> entries = new TreeMap<>();
 
         /** This and the next field belong to {@link DeadlockDetector}. */
         long round;

@@ -26,10 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which owner gets a lock. A free lock is granted in {@link #acquire}; otherwise the owner waits in the queue,
  * and {@link #grantNext} grants the lock when it is released.
  */
-final class LockScheduler {
-    /** From this revision on, no reply promises a hold for longer than its session lasts. */
-    private static final int SESSION_BOUND_REVISION = 4;
-
+public final class LockScheduler {
     private final LockTable table;
     private final LockLimits limits;
     private final DeadlockDetector detector = new DeadlockDetector();
@@ -39,7 +36,7 @@ final class LockScheduler {
         this.limits = limits;
     }
 
-    LockReply execute(LockCommand command, Command context) {
+    public LockReply execute(LockCommand command, Command context) {
         return command.accept(new LockCommand.Visitor<LockReply>() {
             @Override
             public LockReply on(LockCommand.Acquire acquire) {
@@ -76,7 +73,7 @@ final class LockScheduler {
     }
 
     /** The owner of a command; null if its sender may not act for that session. */
-    static @Nullable LockOwner ownerOf(LockOwner named, Command context) {
+    public static @Nullable LockOwner ownerOf(LockOwner named, Command context) {
         if (named.session().isEmpty()) {
             return new LockOwner(context.session(), named.label());
         }
@@ -116,18 +113,12 @@ final class LockScheduler {
         return timeToLive == 0 ? Long.MAX_VALUE : now + timeToLive;
     }
 
-    private static LockReply held(Hold hold, Expiry context) {
+    private LockReply held(Hold hold, Expiry context) {
         return new LockReply.Held(context.clusterNanos(), hold.id, hold.levels(), promised(hold, context));
     }
 
-    /**
-     * The deadline on which the owner may count. A hold also ends with its session, which may be shorter than the owner
-     * has asked for. A hold without a deadline is known to last as long as the session.
-     */
-    private static long promised(Hold hold, Expiry context) {
-        return context.revision() < SESSION_BOUND_REVISION || hold.deadline == Long.MAX_VALUE
-                ? hold.deadline
-                : Math.min(hold.deadline, context.sessionDeadline(hold.owner.id.session()));
+    private long promised(Hold hold, Expiry context) {
+        return table.rules().promised(hold.deadline, hold.owner.id.session(), context);
     }
 
     /** The number of an acquisition. Each session has its own numbers, so one of another session is ignored. */
@@ -167,8 +158,7 @@ final class LockScheduler {
                 state,
                 new Wait(
                         context.session().compact(),
-                        // Revision 1 does not store the client.
-                        (context.revision() == 1 ? context.session() : context.clientKey()).compact(),
+                        table.rules().waitingClient(context).compact(),
                         command.need().permits(),
                         command.timeToLive(),
                         now,
@@ -198,7 +188,7 @@ final class LockScheduler {
         // One client gets half of the queue entries at most, and half of what others have left.
         int own = table.waitsOf(context.clientKey());
         boolean share = own + waiting < limits.waiters() && own + lock.waiting < limits.waitersPerLock();
-        return share || context.revision() == 1 ? null : ErrorCode.QUEUE_SHARE;
+        return share || !table.rules().limitsShareOfQueues() ? null : ErrorCode.QUEUE_SHARE;
     }
 
     private @Nullable Hold holdOf(Bytes name, LockOwner named, long fence, Command context) {
@@ -272,7 +262,7 @@ final class LockScheduler {
     }
 
     /** Grants the lock in the order of its queue, until an entry does not fit. */
-    void grantNext(Lock lock, Expiry context) {
+    public void grantNext(Lock lock, Expiry context) {
         for (QueueEntry next = lock.first(); next != null && next.permits <= lock.free; next = lock.first()) {
             grant(next, context);
         }

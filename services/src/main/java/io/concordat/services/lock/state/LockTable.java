@@ -6,6 +6,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.runtime.Invariant;
+import io.concordat.services.internal.legacy.FirstRevisionLockRecords;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.state.Lock.Hold;
 import io.concordat.services.lock.state.Lock.OwnerState;
@@ -26,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * counter, so a command writes only what it changes. The objects here are read from these records when the state is
  * opened. {@link LockScheduler} decides who gets a lock.
  */
-final class LockTable {
+public final class LockTable {
     private static final int SESSION = 16;
     private static final int ANY = 64 << 10;
 
-    /** Of a hold, without the numbers of its acquisitions. Revision 1 has none of those. */
+    /** Of a hold, without the numbers of its acquisitions. */
     private static final int HOLD_BYTES = 44;
 
     private static final Bytes HOLDS = Bytes.utf8("h");
@@ -49,7 +50,7 @@ final class LockTable {
 
     private long counter;
     private int holds;
-    private boolean firstRevision;
+    private LockRules rules = LockRules.PRESENT;
 
     LockTable(KeyedState state) throws MalformedException {
         records = state;
@@ -85,8 +86,7 @@ final class LockTable {
         return waitsOf.getOrDefault(client, 0);
     }
 
-    @Nullable
-    Lock lock(Bytes name) {
+    public @Nullable Lock lock(Bytes name) {
         return locks.get(name);
     }
 
@@ -112,7 +112,7 @@ final class LockTable {
         return lock;
     }
 
-    OwnerState owner(LockOwner id) {
+    public OwnerState owner(LockOwner id) {
         OwnerState owner = owners.get(id);
         if (owner == null) {
             owner = new OwnerState(
@@ -155,20 +155,15 @@ final class LockTable {
         hold.timeToLive = timeToLive;
         deadline(hold, deadline);
         ByteWriter value = new ByteWriter(HOLD_BYTES + 8 * hold.levels()).u32(hold.lock.of);
-        if (firstRevision) {
-            value.u32(hold.permits).u32(hold.levels()).u64(hold.id).u64(hold.since);
-            records.put(key(hold), value.u64(timeToLive).u64(deadline).toBytes());
-            return;
-        }
         value.u32(hold.permits).u64(hold.id).u64(hold.since);
         value.u64(timeToLive).u64(deadline).u32(hold.levels());
         for (long acquisition : hold.acquisitions) {
             value.u64(acquisition);
         }
-        records.put(key(hold), value.toBytes());
+        records.put(key(hold), rules.storedHold(value.toBytes()));
     }
 
-    void end(Hold hold) {
+    public void end(Hold hold) {
         deadline(hold, Long.MAX_VALUE);
         hold.lock.free += hold.permits;
         hold.lock.holds.remove(hold.owner.id);
@@ -189,25 +184,25 @@ final class LockTable {
                 .toBytes();
     }
 
-    private void restoreHold(ByteReader key, ByteReader in) throws MalformedException {
-        boolean unnumbered = in.remaining() == HOLD_BYTES;
+    private void restoreHold(ByteReader key, Bytes stored) throws MalformedException {
+        ByteReader in = new ByteReader(FirstRevisionLockRecords.presentHold(stored));
         Bytes name = key.sized(ANY);
         OwnerState owner = owner(new LockOwner(key.raw(SESSION), key.raw(key.remaining())));
         Lock lock = sameSize(name, in.u32());
         int permits = in.u32();
-        int unnumberedLevels = unnumbered ? in.u32() : 0;
         long fence = in.u64();
-        if (permits < 1 || permits > lock.free || fence > counter || unnumberedLevels > ANY) {
+        if (permits < 1 || permits > lock.free || fence > counter) {
             throw new MalformedException("a hold of lock " + name + " contradicts the others");
         }
         Hold hold = new Hold(fence, lock, owner, permits, in.u64());
         link(hold);
         hold.timeToLive = in.u64();
         deadline(hold, in.u64());
-        int levels = unnumbered ? unnumberedLevels : in.count(8);
+        int levels = in.count(8);
         for (int level = 0; level < levels; level++) {
-            hold.add(unnumbered ? 0 : in.u64());
+            hold.add(in.u64());
         }
+        in.end();
     }
 
     /** Adds a waiter at the end of the queue, or to the entry that its owner has there. */
@@ -227,10 +222,8 @@ final class LockTable {
         value.sized(lock.name).u32(lock.of).raw(owner.id.session()).sized(owner.id.label());
         value.u64(entry.id).raw(wait.asker()).u32(wait.permits()).u64(wait.timeToLive());
         value.u64(wait.since()).u64(deadline);
-        if (!firstRevision) {
-            value.u64(wait.acquisition()).raw(wait.client());
-        }
-        records.put(key(waiter), value.toBytes());
+        value.u64(wait.acquisition()).raw(wait.client());
+        records.put(key(waiter), rules.storedWaiter(value.toBytes(), wait.client()));
         return waiter;
     }
 
@@ -238,7 +231,8 @@ final class LockTable {
         return new ByteWriter(16).raw(WAITERS).u64(waiter.id).toBytes();
     }
 
-    private void restoreWaiter(ByteReader key, ByteReader in) throws MalformedException {
+    private void restoreWaiter(ByteReader key, Bytes stored) throws MalformedException {
+        ByteReader in = new ByteReader(FirstRevisionLockRecords.presentWaiter(stored));
         long ticket = key.u64();
         key.end();
         Lock lock = sameSize(in.sized(ANY), in.u32());
@@ -258,9 +252,8 @@ final class LockTable {
         long timeToLive = in.u64();
         long since = in.u64();
         long deadline = in.u64();
-        long acquisition = in.remaining() == 0 ? 0 : in.u64();
-        // A stored waiter may lack the client; its session then counts as the client.
-        Bytes client = in.remaining() == 0 ? asker : in.raw(in.remaining()).compact();
+        long acquisition = in.u64();
+        Bytes client = in.raw(in.remaining()).compact();
         Waiter waiter = new Waiter(ticket, entry, new Wait(asker, client, permits, timeToLive, since, acquisition));
         link(waiter);
         deadline(waiter, deadline);
@@ -279,7 +272,7 @@ final class LockTable {
                 waiter.wait.asker(), new ByteWriter(16).u64(waiter.id).toBytes());
     }
 
-    void leave(Waiter waiter) {
+    public void leave(Waiter waiter) {
         QueueEntry entry = waiter.entry;
         deadline(waiter, Long.MAX_VALUE);
         waiters.remove(waiter.id);
@@ -296,7 +289,7 @@ final class LockTable {
     }
 
     /** Removes a lock and an owner without holds and waiters, so that unused names cost no memory. */
-    void sweep(Lock lock, OwnerState owner) {
+    public void sweep(Lock lock, OwnerState owner) {
         if (lock.holds.isEmpty() && lock.queue.isEmpty()) {
             locks.remove(lock.name);
         }
@@ -333,21 +326,23 @@ final class LockTable {
         return lock;
     }
 
-    /** Selects the encoding of the records that are written next. Both encodings are read. */
-    void revision(int revision) {
-        firstRevision = revision == 1;
+    /** The rules of the log entry that is being executed. */
+    LockRules rules() {
+        return rules;
     }
 
-    private interface Restoration {
-        void read(ByteReader key, ByteReader value) throws MalformedException;
+    void follow(LockRules ofEntry) {
+        rules = ofEntry;
     }
 
-    private void scan(Bytes prefix, List<MalformedException> failed, Restoration restoration) {
+    private interface RecordReader {
+        void read(ByteReader key, Bytes value) throws MalformedException;
+    }
+
+    private void scan(Bytes prefix, List<MalformedException> failed, RecordReader reader) {
         records.scan(prefix, prefix, (key, value) -> {
             try {
-                ByteReader in = new ByteReader(value);
-                restoration.read(new ByteReader(key.slice(prefix.length(), key.length() - prefix.length())), in);
-                in.end();
+                reader.read(new ByteReader(key.slice(prefix.length(), key.length() - prefix.length())), value);
                 return true;
             } catch (MalformedException e) {
                 failed.add(e);

@@ -8,6 +8,8 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.services.internal.legacy.FirstRevisionCommands;
+import io.concordat.services.internal.legacy.OldLockRules;
 import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockLimits;
@@ -62,8 +64,8 @@ public final class Locks implements StateMachine {
     public Bytes apply(Command command) {
         LockReply reply;
         try {
-            table().revision(command.revision());
-            reply = command.revision() == 1
+            table().follow(OldLockRules.orPresent(command));
+            reply = FirstRevisionCommands.applyTo(command)
                     ? new FirstRevisionCommands(table(), scheduler(), limits).execute(command)
                     : scheduler().execute(LockMessages.decode(command.bytes(), limits), command);
         } catch (MalformedException e) {
@@ -96,7 +98,7 @@ public final class Locks implements StateMachine {
 
     @Override
     public void expire(Expiry due) {
-        table().revision(due.revision());
+        table().follow(OldLockRules.orPresent(due));
         scheduler().expire(due);
     }
 
@@ -107,7 +109,7 @@ public final class Locks implements StateMachine {
 
     @Override
     public void sessionEnded(Bytes session, Expiry at) {
-        table().revision(at.revision());
+        table().follow(OldLockRules.orPresent(at));
         scheduler().sessionEnded(session, at);
     }
 

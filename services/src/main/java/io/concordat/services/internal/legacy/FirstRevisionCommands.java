@@ -1,4 +1,4 @@
-package io.concordat.services.lock.state;
+package io.concordat.services.internal.legacy;
 
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
@@ -8,20 +8,27 @@ import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockLimits;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.LockMessages.LockReply;
+import io.concordat.services.lock.state.Lock;
 import io.concordat.services.lock.state.Lock.Hold;
 import io.concordat.services.lock.state.Lock.OwnerState;
 import io.concordat.services.lock.state.Lock.QueueEntry;
+import io.concordat.services.lock.state.LockScheduler;
+import io.concordat.services.lock.state.LockTable;
 import java.util.List;
 
 /**
  * Executes the lock commands in logs of data format 1, where acquisitions have no numbers. Instead of that last field,
  * Acquire has nothing, Release has one byte that is 1 for all levels, and Abandon has the fence of a hold to keep.
  */
-record FirstRevisionCommands(LockTable table, LockScheduler scheduler, LockLimits limits) {
+public record FirstRevisionCommands(LockTable table, LockScheduler scheduler, LockLimits limits) {
     private static final int ACQUIRE = 1;
     private static final int RELEASE = 2;
 
-    LockReply execute(Command context) throws MalformedException {
+    public static boolean applyTo(Command command) {
+        return command.revision() == 1;
+    }
+
+    public LockReply execute(Command context) throws MalformedException {
         LockCommand command = LockMessages.decode(padded(context.bytes()), limits);
         if (command instanceof LockCommand.Acquire c) {
             return scheduler.execute(

@@ -1,0 +1,48 @@
+package io.concordat.services.internal.legacy;
+
+import io.concordat.api.Command;
+import io.concordat.api.Expiry;
+import io.concordat.bytes.Bytes;
+import io.concordat.services.lock.state.LockRules;
+
+/** The locks of engine revisions 1 to 3. */
+public enum OldLockRules implements LockRules {
+    /** Knows no clients, and so no shares. */
+    FIRST {
+        @Override
+        public Bytes waitingClient(Command context) {
+            return context.session();
+        }
+
+        @Override
+        public boolean limitsShareOfQueues() {
+            return false;
+        }
+
+        @Override
+        public Bytes storedHold(Bytes record) {
+            return FirstRevisionLockRecords.oldHold(record);
+        }
+
+        @Override
+        public Bytes storedWaiter(Bytes record, Bytes client) {
+            return FirstRevisionLockRecords.oldWaiter(record, client);
+        }
+    },
+    SECOND_AND_THIRD;
+
+    /** The rules of the log entry that is executed. */
+    public static LockRules orPresent(Expiry entry) {
+        return switch (entry.revision()) {
+            case 1 -> FIRST;
+            case 2, 3 -> SECOND_AND_THIRD;
+            default -> PRESENT;
+        };
+    }
+
+    /** A reply could promise a hold beyond the end of its session. */
+    @Override
+    public long promised(long deadline, Bytes session, Expiry context) {
+        return deadline;
+    }
+}

@@ -1,0 +1,44 @@
+package io.concordat.services.internal.legacy;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.MalformedException;
+import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.state.Bucket;
+import io.concordat.services.limiter.state.BucketRules;
+import io.concordat.services.limiter.state.Usage;
+import java.util.List;
+
+/** The buckets of engine revision 2. A name has only one, and it is stored without a head. */
+public final class SecondRevisionBuckets implements BucketRules {
+    static final BucketRules RULES = new SecondRevisionBuckets();
+
+    private SecondRevisionBuckets() {}
+
+    public static boolean govern(Bucket bucket) {
+        return bucket.rules() instanceof SecondRevisionBuckets;
+    }
+
+    public static Usage read(ByteReader in) throws MalformedException {
+        return new Usage(Bucket.decode(in).following(RULES), List.of(), 0);
+    }
+
+    @Override
+    public long graceNanos(long flowBackNanos) {
+        return 0;
+    }
+
+    @Override
+    public long mostUsed(long partsOfBurst) {
+        return 2 * partsOfBurst;
+    }
+
+    @Override
+    public long keptUnderLowerLimit(long holds) {
+        return holds;
+    }
+
+    @Override
+    public long mostUnasked(RateLimit limit) {
+        return Long.MAX_VALUE;
+    }
+}
