@@ -26,22 +26,18 @@ final class BundleExecution {
     /** Sessions that one END closes at most: a batch must not take seconds. */
     private static final int MAX_ENDED = 1_000;
 
-    /** From this revision on, the answer to OPEN names the session's time to live. */
-    private static final int GRANT_REVISION = 4;
-
     private final GroupContext context;
-    private final int revision;
+    private final EpochRules rules;
     private final Sessions sessions;
     private final UserMachine user;
 
-    BundleExecution(GroupContext context, int revision, Sessions sessions, UserMachine user) {
+    BundleExecution(GroupContext context, EpochRules rules, Sessions sessions, UserMachine user) {
         this.context = context;
-        this.revision = revision;
+        this.rules = rules;
         this.sessions = sessions;
         this.user = user;
     }
 
-    /** Only new commands renew a session: a Byzantine replica can propose old bundles again. */
     BundleResult run(Bundle bundle, long index, long nowNanos) {
         if (!ours(bundle)) {
             return BundleResult.failed(bundle, ErrorCode.WRONG_CLUSTER, "signed for another cluster or group");
@@ -59,7 +55,7 @@ final class BundleExecution {
         if (!session.clientKey().equals(bundle.clientKey())) {
             return BundleResult.failed(bundle, ErrorCode.WRONG_IDENTITY, "the session belongs to another key");
         }
-        renewInFirstRevision(session, nowNanos);
+        seen(session, nowNanos);
         sessions.acknowledge(session, bundle.repliesAcknowledged(), bundle.eventsAcknowledged());
         return switch (bundle.kind()) {
             case COMMANDS -> commands(bundle, session, nowNanos);
@@ -139,13 +135,13 @@ final class BundleExecution {
         } catch (MalformedException e) {
             return BundleResult.failed(bundle, ErrorCode.MALFORMED, "OPEN: " + e.getMessage());
         }
-        // Nonces of revision 1 name no index. Its sessions can still be resumed.
+        // The index only matters for a new session. A known one can be resumed whatever its nonce holds.
         boolean ownId = Bundle.sessionId(bundle.clientKey(), nonce).equals(bundle.session());
         boolean openedBefore = sessions.find(bundle.session()) != null || sessions.hasEnded(bundle.session());
-        if (sessions.firstRevision() || (ownId && openedBefore && timeToLive > 0)) {
+        if (!sessions.rules().opensNameAnIndex() || (ownId && openedBefore && timeToLive > 0)) {
             proved = 0;
         }
-        if (!sessions.firstRevision() && timeToLive > sessions.limits().sessionLifeNanos()) {
+        if (timeToLive > sessions.rules().longestLifeNanos(sessions.limits())) {
             return BundleResult.failed(
                     bundle, ErrorCode.MALFORMED, "OPEN: a longer time to live than limits.session-life-seconds");
         }
@@ -158,7 +154,7 @@ final class BundleExecution {
         }
         Session known = sessions.find(bundle.session());
         if (known != null) {
-            renewInFirstRevision(known, nowNanos);
+            seen(known, nowNanos);
             return opened(bundle, known);
         }
         if (sessions.hasEnded(bundle.session())) {
@@ -177,12 +173,9 @@ final class BundleExecution {
         return opened(bundle, fresh);
     }
 
-    /** The first OPEN has set the time to live. A later one may ask for another, so the client is told. */
     private BundleResult opened(Bundle bundle, Session session) {
-        Bytes granted = revision < GRANT_REVISION
-                ? Bytes.EMPTY
-                : new ByteWriter(8).u64(session.timeToLiveNanos()).toBytes();
-        return BundleResult.of(bundle, 0, granted).withNumber(session.eventsAcked);
+        return BundleResult.of(bundle, 0, rules.grant(session.timeToLiveNanos()))
+                .withNumber(session.eventsAcked);
     }
 
     /**
@@ -262,9 +255,8 @@ final class BundleExecution {
         }
     }
 
-    /** Every bundle renewed its session then, also a repeated one. */
-    private void renewInFirstRevision(Session session, long nowNanos) {
-        if (sessions.firstRevision()) {
+    private void seen(Session session, long nowNanos) {
+        if (sessions.rules().renewsAtEveryBundle()) {
             sessions.renew(session, nowNanos);
         }
     }

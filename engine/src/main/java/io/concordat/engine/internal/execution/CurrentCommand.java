@@ -102,7 +102,7 @@ final class CurrentCommand implements Command {
 
     @Override
     public int revision() {
-        return sessions.firstRevision() ? 1 : revision;
+        return sessions.rules().revision(revision);
     }
 
     @Override

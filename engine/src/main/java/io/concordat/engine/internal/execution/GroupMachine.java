@@ -8,10 +8,7 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
-import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
@@ -22,6 +19,8 @@ import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
+import io.concordat.engine.internal.legacy.FirstRevision;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
@@ -54,16 +53,8 @@ public final class GroupMachine {
     /** Results of a batch are handed over early beyond this size: small requests can have large results. */
     private static final int HELD_BYTES = 1 << 20;
 
-    private static final int TREE_REVISION = 3;
-
-    /** Under PBFT a primary that ignores a due batch is replaced, so all members must know {@link #batchDue}. */
-    private static final int RECORDED_TIME_REVISION = 4;
-
-    private static final long LEAST_UNRECORDED_NANOS = 5_000_000_000L;
-    private static final int RECORDS_PER_TIMER = 8;
-
     private final GroupContext context;
-    private final int revision;
+    private final EpochRules rules;
     private final long floor;
     /** The machine's version in the epoch before, if this state is the base of its epoch. */
     private final @Nullable String earlierVersion;
@@ -101,7 +92,8 @@ public final class GroupMachine {
             throws MalformedException {
         this.context = context;
         this.state = state;
-        this.revision = Revisions.of(settings);
+        int revision = Revisions.of(settings);
+        this.rules = OldEpochRules.orPresent(revision);
         this.floor = RestoreFloor.of(settings);
         this.bounds = StateQuota.Bounds.of(settings, context.group());
         StateQuota quota = new StateQuota(state, bounds);
@@ -122,7 +114,7 @@ public final class GroupMachine {
                 : earlierVersion == null ? machines : machines.after(earlierVersion);
         this.user = new UserMachine(source, state, execution, quota, changes);
         this.changedByOpen = state.fingerprint() != before;
-        this.bundles = new BundleExecution(context, revision, sessions, user);
+        this.bundles = new BundleExecution(context, rules, sessions, user);
         state.writable(false);
     }
 
@@ -245,10 +237,7 @@ public final class GroupMachine {
                 facts.index());
         broken = true;
         state.writable(true);
-        if (revision >= TREE_REVISION) {
-            // Not when the group is opened: the base of an epoch must be equal whoever writes it.
-            state.becomeTree();
-        }
+        rules.prepare(state);
         long now = Math.max(facts.effectiveNanos(), batch.proposedNanos());
         execution.batch(batch.index(), now);
         HeldResults results = new HeldResults(batch.bundles().size(), early);
@@ -260,8 +249,8 @@ public final class GroupMachine {
         }
         execution.drop();
         List<SessionEvents> events = sessions.flush();
-        facts = facts.after(batch.index(), now, entry.hash(), sessions.firstRevision());
-        state.put(GroupFacts.KEY, facts.encode());
+        facts = facts.after(batch.index(), now, entry.hash());
+        state.put(GroupFacts.KEY, sessions.rules().storedFacts(facts.encode()));
         user.recordStore();
         state.writable(false);
         broken = false;
@@ -285,7 +274,7 @@ public final class GroupMachine {
      * command of the batch may repair what an earlier one broke.
      */
     private boolean execute(Batch batch, long now, HeldResults results, boolean again) {
-        sessions.firstRevision(FirstRevision.appliesTo(batch, facts.firstRevision()));
+        sessions.follow(FirstRevision.orPresent(batch, state.get(GroupFacts.KEY)));
         boolean mayRepeat = expire(now) && !again;
         Membership next = batch.membership();
         if (next != null) {
@@ -356,7 +345,7 @@ public final class GroupMachine {
             facts = GroupFacts.read(state);
             execution.reverted(sessions);
             user.reverted(quota);
-            bundles = new BundleExecution(context, revision, sessions, user);
+            bundles = new BundleExecution(context, rules, sessions, user);
         } catch (MalformedException e) {
             throw new Invariant.Violation("the state before the batch cannot be read: " + e.getMessage());
         }
@@ -483,11 +472,9 @@ public final class GroupMachine {
      */
     public long batchDue(long deadline) {
         long timer = knownTimer();
-        if (revision < RECORDED_TIME_REVISION || timer == Long.MAX_VALUE) {
-            return deadline;
-        }
-        long now = facts.effectiveNanos();
-        return Math.min(deadline, now + Math.max(LEAST_UNRECORDED_NANOS, (timer - now) / RECORDS_PER_TIMER));
+        return timer == Long.MAX_VALUE
+                ? deadline
+                : Math.min(deadline, rules.timeRecordedAt(facts.effectiveNanos(), timer));
     }
 
     /** As {@link MerkleState#fingerprint}. It does not cover a structure of the machine's own. */
@@ -568,64 +555,6 @@ public final class GroupMachine {
     /** The newest configuration executed; null before the first batch. */
     public @Nullable Membership membership() {
         return membership;
-    }
-
-    /**
-     * The group's own entry in its state, covered by the state's root.
-     *
-     * @param index the last batch executed; 0 for none
-     * @param expireAfter the user's timers do not run before this time. It is set when they failed, so that every
-     *     replica tries again at the same batch
-     * @param chain a hash over all batches executed so far, in order: equal states with different histories differ in
-     *     it
-     * @param firstRevision whether {@link FirstRevision} still applies; its encoding lacks {@code expireAfter}
-     */
-    record GroupFacts(long index, long effectiveNanos, long expireAfter, Hash chain, boolean firstRevision) {
-        static final Bytes KEY = Bytes.wrap(new byte[] {0, 'm'});
-        static final Bytes CONFIGURATION_KEY = Bytes.wrap(new byte[] {0, 'c'});
-        static final GroupFacts NONE = new GroupFacts(0, 0, 0, Hash.ZERO, false);
-
-        private static final int VERSION = 1;
-        private static final int LENGTH = 57;
-        private static final Bytes DOMAIN = Bytes.utf8("concordat/executed/1\n");
-
-        static GroupFacts read(View state) throws MalformedException {
-            Bytes encoded = state.get(KEY);
-            if (encoded == null) {
-                return NONE;
-            }
-            ByteReader in = new ByteReader(encoded);
-            int version = in.u8();
-            boolean first = encoded.length() == LENGTH - Long.BYTES;
-            GroupFacts facts =
-                    new GroupFacts(in.u64(), in.u64(), first ? 0 : in.u64(), new Hash(in.raw(Hash.LENGTH)), first);
-            in.end();
-            if (version != VERSION || facts.index <= 0 || facts.effectiveNanos < 0) {
-                throw new MalformedException("group facts version " + version + ", index " + facts.index);
-            }
-            return facts;
-        }
-
-        GroupFacts after(long nextIndex, long nextNanos, Hash entryHash, boolean first) {
-            // A failed timer stopped the replicas of revision 1, so they have executed nothing after it.
-            return new GroupFacts(
-                    nextIndex,
-                    nextNanos,
-                    expireAfter,
-                    Hash.of(DOMAIN, chain.bytes(), entryHash.bytes()),
-                    first && expireAfter == 0);
-        }
-
-        GroupFacts expiringAfter(long nanos) {
-            return new GroupFacts(index, effectiveNanos, nanos, chain, firstRevision);
-        }
-
-        Bytes encode() {
-            ByteWriter out = new ByteWriter(LENGTH).u8(VERSION).u64(index).u64(effectiveNanos);
-            return (firstRevision ? out : out.u64(expireAfter))
-                    .raw(chain.bytes())
-                    .toBytes();
-        }
     }
 
     /**

@@ -22,7 +22,7 @@ public record Restoration(long floor, boolean newRules) {
     /** {@code saved} as the state at which the voters {@code first} have handed over to {@code next}. */
     public FrozenGroup base(FrozenGroup saved, Membership first, Configuration next) {
         MerkleState state = new MerkleState(saved.view());
-        state.put(GroupMachine.GroupFacts.CONFIGURATION_KEY, first.encode());
+        state.put(GroupFacts.CONFIGURATION_KEY, first.encode());
         new EpochEnd(next, new TreeMap<>(), "").write(state);
         state.put(KEY, new ByteWriter(9).u64(floor).flag(newRules).toBytes());
         return new FrozenGroup(saved.index(), saved.effectiveNanos(), state.freeze(), saved.own());

@@ -5,6 +5,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.legacy.FirstRevisionEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,18 +55,17 @@ final class Session {
     }
 
     static Session decode(Bytes id, Bytes encoded) throws MalformedException {
-        ByteReader in = new ByteReader(encoded);
+        ByteReader in = new ByteReader(FirstRevisionEntries.presentSession(encoded));
         int version = in.u8();
-        boolean first = version == 1;
-        Session session = new Session(id, in.raw(32), in.u64(), first ? 0 : in.u64());
+        Session session = new Session(id, in.raw(32), in.u64(), in.u64());
         session.deadline = in.u64();
         session.next = in.u64();
         session.repliesAcked = in.u64();
         session.eventsAcked = in.u64();
         session.nextEvent = in.u64();
-        session.keepAlives = first ? 0 : in.u64();
+        session.keepAlives = in.u64();
         in.end();
-        if ((version != VERSION && !first)
+        if (version != VERSION
                 || id.length() != StateKeys.ID_LENGTH
                 || session.timeToLiveNanos <= 0
                 || session.openedAt < 0
@@ -92,19 +92,6 @@ final class Session {
                 .u64(eventsAcked)
                 .u64(nextEvent)
                 .u64(keepAlives)
-                .toBytes();
-    }
-
-    Bytes encodeForFirstRevision() {
-        return new ByteWriter(81)
-                .u8(1)
-                .raw(clientKey)
-                .u64(timeToLiveNanos)
-                .u64(deadline)
-                .u64(next)
-                .u64(repliesAcked)
-                .u64(eventsAcked)
-                .u64(nextEvent)
                 .toBytes();
     }
 

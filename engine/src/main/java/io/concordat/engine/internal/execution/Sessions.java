@@ -9,6 +9,7 @@ import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Session.KeyUse;
 import io.concordat.engine.internal.execution.Session.StateKeys;
+import io.concordat.engine.internal.legacy.FirstRevisionEntries;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +35,7 @@ public final class Sessions {
     private final List<Session> dirty = new ArrayList<>();
     private final TreeMap<Bytes, Long> emitted = new TreeMap<>();
     private final TreeSet<Bytes> overflown = new TreeSet<>();
-    private boolean firstRevision;
+    private SessionRules rules = SessionRules.PRESENT;
 
     /** Decodes the sessions of {@code state}. */
     Sessions(KeyedState state, Limits limits, StateQuota quota) throws MalformedException {
@@ -66,14 +67,14 @@ public final class Sessions {
         }
     }
 
-    /** Whether the current batch is executed under {@link FirstRevision}. */
-    boolean firstRevision() {
-        return firstRevision;
+    /** Those of the current batch. */
+    SessionRules rules() {
+        return rules;
     }
 
-    void firstRevision(boolean applies) {
-        firstRevision = applies;
-        quota.suspend(applies);
+    void follow(SessionRules ofBatch) {
+        rules = ofBatch;
+        quota.suspend(!ofBatch.hasQuota());
     }
 
     private void add(Session session) {
@@ -137,7 +138,7 @@ public final class Sessions {
 
     /** From now on {@link #hasEnded} is true for {@code id}, or {@link #leastIndex} is above {@code index}. */
     public void neverAgain(Bytes id, long index) {
-        ended.add(id, index, firstRevision);
+        ended.add(id, index, rules);
     }
 
     /** An OPEN that names an older log index may be a copy from a session whose end is no longer stored. */
@@ -271,7 +272,7 @@ public final class Sessions {
         state.remove(StateKeys.session(session.id()));
         session.replies.values().forEach(g -> state.remove(StateKeys.replies(session.id(), g.firstNumber())));
         session.events.keySet().forEach(n -> state.remove(StateKeys.event(session.id(), n)));
-        ended.add(session.id(), session.openedAt, firstRevision);
+        ended.add(session.id(), session.openedAt, rules);
     }
 
     /** Writes changed sessions to the state and returns the events of the batch, by session id. */
@@ -279,9 +280,7 @@ public final class Sessions {
         for (Session session : dirty) {
             session.dirty = false;
             if (byId.get(session.id()) == session) {
-                state.put(
-                        StateKeys.session(session.id()),
-                        firstRevision ? session.encodeForFirstRevision() : session.encode());
+                state.put(StateKeys.session(session.id()), rules.storedSession(session.encode()));
             }
         }
         dirty.clear();
@@ -344,8 +343,8 @@ public final class Sessions {
             this.state = state;
             this.most = most;
             StateKeys.each(state, StateKeys.ENDED, (key, value) -> {
-                ByteReader in = new ByteReader(value);
-                Ended session = new Ended(in.raw(StateKeys.ID_LENGTH).compact(), in.remaining() == 0 ? 0 : in.u64());
+                ByteReader in = new ByteReader(FirstRevisionEntries.presentEnd(value));
+                Ended session = new Ended(in.raw(StateKeys.ID_LENGTH).compact(), in.u64());
                 in.end();
                 bySequence.put(key.u64(), session);
                 key.end();
@@ -363,20 +362,18 @@ public final class Sessions {
             return leastIndex;
         }
 
-        void add(Bytes id, long openedAt, boolean firstRevision) {
+        void add(Bytes id, long openedAt, SessionRules rules) {
             long sequence = bySequence.isEmpty() ? 1 : bySequence.lastKey() + 1;
             bySequence.put(sequence, new Ended(id, openedAt));
             ids.add(id);
             state.put(
                     StateKeys.ended(sequence),
-                    firstRevision
-                            ? id
-                            : new ByteWriter(24).raw(id).u64(openedAt).toBytes());
+                    rules.storedEnd(new ByteWriter(24).raw(id).u64(openedAt).toBytes()));
             while (bySequence.size() > most) {
                 var oldest = bySequence.pollFirstEntry();
                 ids.remove(oldest.getValue().id());
                 state.remove(StateKeys.ended(oldest.getKey()));
-                if (!firstRevision && oldest.getValue().openedAt() >= leastIndex) {
+                if (rules.opensNameAnIndex() && oldest.getValue().openedAt() >= leastIndex) {
                     leastIndex = oldest.getValue().openedAt() + 1;
                     state.put(
                             StateKeys.MIN_INDEX,

@@ -73,7 +73,7 @@ final class StateQuota {
                 : Math.max(bounds.total() / 64, Math.min(bounds.total() / 8, bounds.total() - state.bytes()));
     }
 
-    /** While suspended, nothing is counted or refused: {@link FirstRevision} has no quota. */
+    /** While suspended, nothing is counted or refused; see {@link SessionRules#hasQuota}. */
     void suspend(boolean suspend) {
         suspended = suspend;
     }

@@ -1,0 +1,34 @@
+package io.concordat.engine.internal.legacy;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.execution.EpochRules;
+import io.concordat.engine.internal.state.MerkleState;
+
+/** The epochs of engine revisions 2 and 3. */
+public enum OldEpochRules implements EpochRules {
+    SECOND {
+        @Override
+        public void prepare(MerkleState state) {
+            // The state stays a BucketState.
+        }
+    },
+    THIRD;
+
+    public static EpochRules orPresent(int revision) {
+        return switch (revision) {
+            case 2 -> SECOND;
+            case 3 -> THIRD;
+            default -> PRESENT;
+        };
+    }
+
+    @Override
+    public Bytes grant(long timeToLiveNanos) {
+        return Bytes.EMPTY;
+    }
+
+    @Override
+    public long timeRecordedAt(long now, long timer) {
+        return Long.MAX_VALUE;
+    }
+}
