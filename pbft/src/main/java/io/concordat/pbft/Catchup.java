@@ -19,7 +19,6 @@ import io.concordat.pbft.PbftMessage.Stable;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.pbft.StateTransfer.PbftCompaction;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;

@@ -7,7 +7,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Signer;
-import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.List;
 import java.util.SortedSet;

@@ -4,7 +4,6 @@ import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.Stable;
 import io.concordat.protocol.Effect;

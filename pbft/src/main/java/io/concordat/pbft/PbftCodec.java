@@ -14,7 +14,6 @@ import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Body;
 import io.concordat.pbft.PbftMessage.Checkpoint;

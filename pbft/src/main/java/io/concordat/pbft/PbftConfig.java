@@ -3,15 +3,11 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Limits;
-import io.concordat.config.Membership;
-import io.concordat.config.Membership.Member;
-import io.concordat.config.Membership.Quorum;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.protocol.ProtocolStart;
-import java.util.List;
 
 /**
  * Timeouts and sizes, from the settings of the group. Durations are in nanoseconds.
@@ -133,61 +129,5 @@ record PbftConfig(
     /** A request is forwarded once more, because the first message may be lost. */
     long forwardAgainNanos() {
         return requestNanos / 2;
-    }
-
-    /**
-     * The members and the sizes of their quorums. At most f = (n-1)/3 of n members are Byzantine. Two quorums share
-     * more than f members, so they share a correct one.
-     */
-    record Quorums(List<Integer> members) {
-        Quorums {
-            members = List.copyOf(members);
-        }
-
-        static Quorums of(Membership membership) {
-            long keys = membership.members().stream()
-                    .map(Member::publicKey)
-                    .distinct()
-                    .count();
-            if (keys < membership.members().size()) {
-                throw new IllegalArgumentException(
-                        "two members have the same public key, so one replica would have two votes."
-                                + " Give each member a key of its own.");
-            }
-            return new Quorums(membership.members().stream().map(Member::node).toList());
-        }
-
-        int size() {
-            return members.size();
-        }
-
-        /** How many members may be Byzantine. */
-        int faults() {
-            return Quorum.byzantineFaults(size());
-        }
-
-        /** 2f+1 of 3f+1. */
-        int quorum() {
-            return (size() + faults()) / 2 + 1;
-        }
-
-        /** PREPAREs that, with the primary's PRE-PREPARE, make a quorum. */
-        int prepares() {
-            return quorum() - 1;
-        }
-
-        /** f+1: at least one of so many members is correct. */
-        int oneCorrect() {
-            return faults() + 1;
-        }
-
-        boolean contains(int node) {
-            return members.contains(node);
-        }
-
-        /** Each view has the next member as its primary. */
-        int primary(long view) {
-            return members.get((int) (view % size()));
-        }
     }
 }

@@ -7,8 +7,6 @@ import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftConfig.Quorums;
-import io.concordat.pbft.PendingRequests.Allowance;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.ProtocolStart;

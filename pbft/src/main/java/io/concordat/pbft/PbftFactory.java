@@ -4,7 +4,6 @@ import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
-import io.concordat.pbft.PbftRecords.PbftPromises;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.PromiseRules;
@@ -60,7 +59,7 @@ public final class PbftFactory implements ProtocolFactory {
 
     @Override
     public void check(Membership members, Settings settings, Limits limits) {
-        PbftConfig.of(settings, limits).requireFrames(PbftConfig.Quorums.of(members), limits);
+        PbftConfig.of(settings, limits).requireFrames(Quorums.of(members), limits);
     }
 
     /** Only at a checkpoint the state is proved. */

@@ -15,9 +15,7 @@ import io.concordat.pbft.PbftMessage.StateReply;
 import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.PendingRequests.Forwarded;
 import io.concordat.pbft.PendingRequests.PrimaryLatencyMonitor;
-import io.concordat.pbft.StateTransfer.PbftCompaction;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -84,7 +82,7 @@ public final class PbftProtocol implements Protocol {
         this.transfer = new StateTransfer(core, execution, checkpoints, compaction);
         this.snapshotRequests = new SnapshotRequests(core.out::add);
         this.recovery = new PbftStateLossRecovery(core, execution, checkpoints, changer, start.random());
-        new Restoration(core, checkpoints, changer, compaction).restore(start);
+        new RecordLoader(core, checkpoints, changer, compaction).restore(start);
         recovery.start(start.recovery(), PbftRecords.explainsView(start));
         this.executed = execution.executed();
         this.reads = new ReadBarrier(core, execution);

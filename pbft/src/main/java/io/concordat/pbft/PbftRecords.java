@@ -12,23 +12,15 @@ import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
-import io.concordat.protocol.LogStart;
-import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.protocol.Message;
-import io.concordat.protocol.PromiseRules;
-import io.concordat.protocol.PromiseRules.DurableImage;
 import io.concordat.protocol.ProtocolStart;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +64,7 @@ final class PbftRecords {
     }
 
     static RecordOp.Put checkpoint(Checkpoint own) {
-        return put(own.index() * RECORDS_PER_SLOT + CHECKPOINT, own.statement(), new ByteWriter(256).sized(own.body()));
+        return put(checkpointRecordIndex(own.index()), own.statement(), new ByteWriter(256).sized(own.body()));
     }
 
     static RecordOp.Put viewChange(ViewChange own) {
@@ -142,6 +134,10 @@ final class PbftRecords {
 
     static long preparedRecordIndex(long index) {
         return index * RECORDS_PER_SLOT + PREPARED;
+    }
+
+    static long checkpointRecordIndex(long index) {
+        return index * RECORDS_PER_SLOT + CHECKPOINT;
     }
 
     static RecordKey key(long recordIndex) {
@@ -238,138 +234,5 @@ final class PbftRecords {
             }
         }
         return 0;
-    }
-
-    /**
-     * What must be durable before a message is sent. The simulator checks it with every message.
-     *
-     * <ul> <li>PREPARE: the accepted proposal with this PREPARE, and the batch. <li>COMMIT: the prepared certificate
-     * with this COMMIT. <li>CHECKPOINT: itself. <li>VIEW-CHANGE: itself and the number of the view. NEW-VIEW: the
-     * number of the view.
-     * </ul>
-     *
-     * <p>A stable checkpoint replaces the records of the slots below it. A record of a later view replaces that of an
-     * earlier one.
-     */
-    static final class PbftPromises implements PromiseRules {
-        private static final List<Integer> KINDS = List.of(
-                PbftMessage.Type.VOTE.code(),
-                PbftMessage.Type.CHECKPOINT.code(),
-                PbftMessage.Type.VIEW_CHANGE.code(),
-                PbftMessage.Type.NEW_VIEW.code());
-
-        @Override
-        public boolean concerns(int kind) {
-            return KINDS.contains(kind);
-        }
-
-        @Override
-        public boolean logsPrecedeCommitment() {
-            return false;
-        }
-
-        @Override
-        public @Nullable String violation(int sender, Message message, DurableImage image) {
-            if (!(message instanceof PbftMessage.Signed signed)
-                    || signed.statement().signer() != sender) {
-                // A replica may pass on the statements of others at any time.
-                return null;
-            }
-            Statement statement = signed.statement();
-            try {
-                return supported(message, statement, image) ? null : statement + " is not supported by what is synced";
-            } catch (MalformedException e) {
-                return statement + " is supported by an unreadable record: " + e.getMessage();
-            }
-        }
-
-        private static boolean supported(Message message, Statement statement, DurableImage image)
-                throws MalformedException {
-            long view = statement.view();
-            long index = statement.index();
-            if (message instanceof ViewChange) {
-                Bytes change = image.record(RecordKind.OWN_MESSAGE, VIEW_CHANGE);
-                return change != null
-                        && image.hardState().term() >= view
-                        && Statement.decode(new ByteReader(change)).view() >= view;
-            }
-            if (message instanceof NewView) {
-                return image.hardState().term() >= view;
-            }
-            Bytes stable = image.record(RecordKind.OWN_MESSAGE, STABLE);
-            if (stable != null
-                    && ByteReader.all(stable, CheckpointCertificate::decode).index() >= index) {
-                return true;
-            }
-            return switch (statement.phase()) {
-                case CHECKPOINT -> image.record(RecordKind.OWN_MESSAGE, index * RECORDS_PER_SLOT + CHECKPOINT) != null;
-                case PREPARE -> {
-                    Bytes accepted = image.record(RecordKind.OWN_MESSAGE, acceptedRecordIndex(index));
-                    yield accepted != null && supportsPrepare(new ByteReader(accepted), statement, image);
-                }
-                case COMMIT -> {
-                    Bytes prepared = image.record(RecordKind.OWN_MESSAGE, preparedRecordIndex(index));
-                    yield prepared != null && supportsCommit(new ByteReader(prepared), statement);
-                }
-                default -> true;
-            };
-        }
-
-        /** Others may request the batch from a replica that sent PREPARE. An executed batch is in the log. */
-        private static boolean supportsPrepare(ByteReader accepted, Statement prepare, DurableImage image)
-                throws MalformedException {
-            Statement proposal = Statement.decode(accepted);
-            if (proposal.view() > prepare.view()) {
-                return true;
-            }
-            return prepare.equals(accepted.optional(Statement::decode))
-                    && (image.tail().index() >= prepare.index()
-                            || prepare.digest().equals(image.digestOf(RecordKind.BODY, prepare.index())));
-        }
-
-        private static boolean supportsCommit(ByteReader prepared, Statement commit) throws MalformedException {
-            PreparedCertificate certificate = PreparedCertificate.decode(prepared);
-            Statement stored = Statement.decode(prepared);
-            boolean proved =
-                    certificate.view() == commit.view() && certificate.digest().equals(commit.digest());
-            return certificate.view() > commit.view() || (proved && stored.equals(commit));
-        }
-
-        @Override
-        public @Nullable String unproved(LogStart start, LogWrite write) {
-            String error = "its proof is not written with it";
-            SortedSet<String> entries = new TreeSet<>();
-            SortedSet<String> proofs = new TreeSet<>();
-            for (RecordOp op : write.ops()) {
-                if (op instanceof RecordOp.Delete d) {
-                    if (d.kind() == RecordKind.BATCH) {
-                        entries.add(d.from() + ".." + d.toExclusive());
-                    } else if (d.kind() == RecordKind.CERTIFICATE) {
-                        proofs.add(d.from() + ".." + d.toExclusive());
-                    } else if (d.kind() == RecordKind.BODY
-                            && d.toExclusive() > start.boundary().index() + 1) {
-                        return "bodies up to " + d.toExclusive() + " are deleted, and the log refers to those after "
-                                + start.boundary().index();
-                    }
-                } else if (op instanceof RecordOp.Put put && put.key().equals(key(MARKED))) {
-                    error = validate(put, start);
-                }
-            }
-            if (error == null && !entries.equals(proofs)) {
-                error = "entries " + entries + " are deleted, and the certificates " + proofs;
-            }
-            return error;
-        }
-
-        private static @Nullable String validate(RecordOp.Put proof, LogStart start) {
-            try {
-                return Certificates.validate(
-                        ByteReader.all(proof.payload(), CheckpointCertificate::decode),
-                        start.snapshot().id(),
-                        Quorums.of(start.membership()));
-            } catch (MalformedException e) {
-                return "its proof cannot be read: " + e.getMessage();
-            }
-        }
     }
 }

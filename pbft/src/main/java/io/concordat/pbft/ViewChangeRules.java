@@ -7,7 +7,6 @@ import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import java.util.ArrayList;

@@ -19,7 +19,7 @@
  *   <li>A batch is cut before that, by {@code Batcher.nextBatch} in {@code io.concordat.engine.internal.replica}.
  *       {@code Agreement.propose} adds the bundles that backups have forwarded.
  *   <li>{@code Agreement} runs the three phases. {@code accept} and {@code prepare} make a vote durable before it is
- *       sent, and {@code commit} decides a batch. {@code PbftRecords.PbftPromises} lists the record behind each vote.
+ *       sent, and {@code commit} decides a batch. {@code PbftPromises} lists the record behind each vote.
  *   <li>{@code SlotExecution} appends decided batches to the log and hands them to the state machine.
  *   <li>{@code ViewChanger} replaces a primary. {@code ViewChangeRules.reproposals} chooses what is proposed again.
  *   <li>{@code Checkpoints} proves states, so that old records can be deleted. {@code StateTransfer} installs snapshots

@@ -11,7 +11,6 @@ import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftConfig.Quorums;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

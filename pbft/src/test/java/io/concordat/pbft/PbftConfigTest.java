@@ -10,7 +10,6 @@ import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.PreparedCertificate;
-import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import java.util.List;

@@ -15,7 +15,6 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.PbftRecords.PbftPromises;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.HardState;

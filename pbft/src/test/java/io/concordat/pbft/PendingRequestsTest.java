@@ -13,7 +13,6 @@ import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
-import io.concordat.pbft.PendingRequests.Forwarded;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Event;
 import java.util.List;

@@ -15,7 +15,6 @@ import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.PbftConfig.Quorums;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.ViewChangeRules.Reproposal;

@@ -11,21 +11,20 @@ import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.pbft.StateTransfer.PbftCompaction;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.runtime.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /** Restores a replica from its records after a restart. */
-final class Restoration implements PbftRecords.Reader {
+final class RecordLoader implements PbftRecords.Reader {
     private final PbftCore core;
     private final Checkpoints checkpoints;
     private final ViewChanger changer;
     private final PbftCompaction compaction;
     private @Nullable NewView begun;
 
-    Restoration(PbftCore core, Checkpoints checkpoints, ViewChanger changer, PbftCompaction compaction) {
+    RecordLoader(PbftCore core, Checkpoints checkpoints, ViewChanger changer, PbftCompaction compaction) {
         this.core = core;
         this.compaction = compaction;
         this.checkpoints = checkpoints;

@@ -1,0 +1,60 @@
+package io.concordat.pbft;
+
+import io.concordat.config.Membership;
+import io.concordat.config.Membership.Member;
+import io.concordat.config.internal.FaultModel;
+import java.util.List;
+
+/**
+ * The members and the sizes of their quorums. At most f = (n-1)/3 of n members are Byzantine. Two quorums share
+ * more than f members, so they share a correct one.
+ */
+record Quorums(List<Integer> members) {
+    Quorums {
+        members = List.copyOf(members);
+    }
+
+    static Quorums of(Membership membership) {
+        long keys =
+                membership.members().stream().map(Member::publicKey).distinct().count();
+        if (keys < membership.members().size()) {
+            throw new IllegalArgumentException(
+                    "two members have the same public key, so one replica would have two votes."
+                            + " Give each member a key of its own.");
+        }
+        return new Quorums(membership.members().stream().map(Member::node).toList());
+    }
+
+    int size() {
+        return members.size();
+    }
+
+    /** How many members may be Byzantine. */
+    int faults() {
+        return FaultModel.BYZANTINE.tolerated(size());
+    }
+
+    /** 2f+1 of 3f+1. */
+    int quorum() {
+        return FaultModel.BYZANTINE.quorum(size());
+    }
+
+    /** PREPAREs that, with the primary's PRE-PREPARE, make a quorum. */
+    int prepares() {
+        return quorum() - 1;
+    }
+
+    /** f+1: at least one of so many members is correct. */
+    int oneCorrect() {
+        return FaultModel.BYZANTINE.oneCorrect(size());
+    }
+
+    boolean contains(int node) {
+        return members.contains(node);
+    }
+
+    /** Each view has the next member as its primary. */
+    int primary(long view) {
+        return members.get((int) (view % size()));
+    }
+}
