@@ -36,6 +36,7 @@ public final class EtcdServer implements AutoCloseable {
             "etcd.client-ca",
             "etcd.plain",
             "etcd.any-client",
+            "etcd.rescue-password",
             "etcd.progress-interval",
             "etcd.advertise",
             "etcd.quota",

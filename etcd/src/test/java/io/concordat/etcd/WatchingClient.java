@@ -39,7 +39,7 @@ final class WatchingClient implements Responder {
         this.hub = new WatchHub(tasks::add, () -> view, revision -> ResponseHeader.newBuilder()
                 .setRevision(revision)
                 .build());
-        this.stream = hub.open(this);
+        this.stream = hub.open(this, (view, range) -> {});
     }
 
     @Override

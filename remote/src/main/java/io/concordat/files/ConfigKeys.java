@@ -131,6 +131,8 @@ public final class ConfigKeys {
                     .means("Whether the etcd endpoint may listen beyond loopback without TLS, open to everyone."),
             ConfigKey.of(NODE, FLAG, "etcd.any-client", "false")
                     .means("Whether it may listen beyond loopback with TLS but without client certificates."),
+            ConfigKey.of(NODE, TEXT, "etcd.rescue-password", "")
+                    .means("A file with a second password for etcd's user root, for when its own is lost."),
             ConfigKey.of(NODE, DURATION, "etcd.progress-interval", "600s", "100ms to 86400s")
                     .means("Pause between progress messages to idle watchers that have asked for them."),
             ConfigKey.of(CLUSTER, TEXT, "etcd.advertise", "")

@@ -7,6 +7,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
 import io.concordat.error.internal.Causes;
 import io.concordat.etcd.internal.calls.AppliedViews;
+import io.concordat.etcd.internal.calls.AuthCalls;
 import io.concordat.etcd.internal.calls.Backend;
 import io.concordat.etcd.internal.calls.Calls;
 import io.concordat.etcd.internal.calls.StoreLink;
@@ -40,6 +41,7 @@ public final class RunningEndpoint implements AutoCloseable {
     private final ScheduledThreadPoolExecutor timers = threads("etcd-link", 1);
     private final ScheduledThreadPoolExecutor watches = threads("etcd-watch", 1);
     private final ScheduledThreadPoolExecutor scans = threads("etcd-scan", SCAN_THREADS);
+    private final ScheduledThreadPoolExecutor logins = threads("etcd-login", 1);
     private final AppliedViews views;
     private @Nullable EtcdPort port;
     private volatile int portNumber;
@@ -126,7 +128,7 @@ public final class RunningEndpoint implements AutoCloseable {
         } catch (IOException e) {
             endpoint.close();
             throw cannotOpen(address, e);
-        } catch (RuntimeException | Error e) {
+        } catch (StartRefused | RuntimeException | Error e) {
             endpoint.close();
             throw e;
         }
@@ -139,11 +141,15 @@ public final class RunningEndpoint implements AutoCloseable {
     }
 
     private void open(Backend backend, InetSocketAddress address, @Nullable TlsFiles tls, long progressNanos)
-            throws IOException {
+            throws IOException, StartRefused {
         StoreLink store = new StoreLink(backend, views, timers);
         WatchHub hub = new WatchHub(logging(watches), views::newest, store::header);
         views.onChange(hub::advanced);
-        port = new EtcdPort(address, tls, Calls.of(backend, store, hub, logging(scans)), store);
+        port = new EtcdPort(
+                address,
+                tls,
+                Calls.of(backend, store, AuthCalls.of(store, backend.context(), logins), hub, logging(scans)),
+                store);
         portNumber = port.port();
         Future<?> unused =
                 timers.scheduleWithFixedDelay(hub::notifyIdle, progressNanos, progressNanos, TimeUnit.NANOSECONDS);
@@ -160,6 +166,6 @@ public final class RunningEndpoint implements AutoCloseable {
         if (port != null) {
             port.close();
         }
-        List.of(timers, watches, scans).forEach(ExecutorService::shutdownNow);
+        List.of(timers, watches, scans, logins).forEach(ExecutorService::shutdownNow);
     }
 }

@@ -4,8 +4,17 @@ import com.google.protobuf.Message;
 import io.concordat.etcd.internal.exchange.Call;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
-import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.Permit;
 import io.concordat.etcd.internal.watch.WatchHub;
+import io.concordat.etcd.internal.wire.Auth.AuthenticateRequest;
+import io.concordat.etcd.internal.wire.Auth.ChangePasswordRequest;
+import io.concordat.etcd.internal.wire.Auth.GrantPermissionRequest;
+import io.concordat.etcd.internal.wire.Auth.GrantRoleRequest;
+import io.concordat.etcd.internal.wire.Auth.NameRequest;
+import io.concordat.etcd.internal.wire.Auth.RevokePermissionRequest;
+import io.concordat.etcd.internal.wire.Auth.RevokeRoleRequest;
+import io.concordat.etcd.internal.wire.Auth.RoleRequest;
+import io.concordat.etcd.internal.wire.Auth.UserAddRequest;
 import io.concordat.etcd.internal.wire.Concurrency.CampaignRequest;
 import io.concordat.etcd.internal.wire.Concurrency.LeaderRequest;
 import io.concordat.etcd.internal.wire.Concurrency.LockRequest;
@@ -26,6 +35,7 @@ import io.concordat.etcd.internal.wire.Maintenance.AlarmRequest;
 import io.concordat.etcd.internal.wire.Maintenance.HashRequest;
 import io.concordat.etcd.internal.wire.Maintenance.HealthCheckRequest;
 import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
+import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;
 import io.concordat.etcd.internal.wire.Watch.WatchRequest;
 import io.concordat.services.limiter.LimiterClient;
 import java.util.ArrayList;
@@ -33,6 +43,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -43,24 +55,30 @@ public final class Calls {
     private final List<Call<?>> all = new ArrayList<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final StoreLink store;
+    private final AuthCalls auth;
+    private final WatchHub hub;
+    private final Executor scans;
 
-    private Calls(StoreLink store) {
+    private Calls(StoreLink store, AuthCalls auth, WatchHub hub, Executor scans) {
         this.store = store;
+        this.auth = auth;
+        this.hub = hub;
+        this.scans = scans;
     }
 
     /** {@code scans}: for work that grows with the store. */
-    public static List<Call<?>> of(Backend backend, StoreLink store, WatchHub hub, Executor scans) {
-        Calls calls = new Calls(store);
-        KvCalls kv = new KvCalls(store, scans);
-        LeaseCalls leases = new LeaseCalls(store, scans);
-        calls.addKeys(kv, hub);
-        calls.addLeases(leases);
-        calls.addElections(new ElectionCalls(kv, leases, hub), hub);
-        calls.addMaintenance(new MaintenanceCalls(store, backend, scans), scans);
+    public static List<Call<?>> of(Backend backend, StoreLink store, AuthCalls auth, WatchHub hub, Executor scans) {
+        Calls calls = new Calls(store, auth, hub, scans);
+        calls.addKeys();
+        calls.addLeases();
+        calls.addElections();
+        calls.addMaintenance(new MaintenanceCalls(store, backend, scans));
+        calls.addUsers();
+        calls.addRoles();
         LimiterClient limiter = backend.limiter();
         if (limiter != null) {
             String method = "envoy.service.ratelimit.v3.RateLimitService/ShouldRateLimit";
-            calls.unary(
+            calls.forAnyone(
                     method,
                     "",
                     RateLimitRequest.getDefaultInstance(),
@@ -69,70 +87,110 @@ public final class Calls {
         return List.copyOf(calls.all);
     }
 
-    private void addKeys(KvCalls kv, WatchHub hub) {
+    private void addKeys() {
         String service = "etcdserverpb.KV/";
-        unary(service + "Range", "kv/range", RangeRequest.getDefaultInstance(), kv::range);
-        unary(service + "Put", "kv/put", PutRequest.getDefaultInstance(), kv::put);
-        unary(service + "DeleteRange", "kv/deleterange", DeleteRangeRequest.getDefaultInstance(), kv::delete);
-        unary(service + "Txn", "kv/txn", TxnRequest.getDefaultInstance(), kv::txn);
-        unary(service + "Compact", "kv/compaction", CompactionRequest.getDefaultInstance(), kv::compact);
+        unary(service + "Range", "kv/range", RangeRequest.getDefaultInstance(), kv(KvCalls::range));
+        unary(service + "Put", "kv/put", PutRequest.getDefaultInstance(), kv(KvCalls::put));
+        unary(service + "DeleteRange", "kv/deleterange", DeleteRangeRequest.getDefaultInstance(), kv(KvCalls::delete));
+        unary(service + "Txn", "kv/txn", TxnRequest.getDefaultInstance(), kv(KvCalls::txn));
+        unary(service + "Compact", "kv/compaction", CompactionRequest.getDefaultInstance(), kv(KvCalls::compact));
         stream(
                 "etcdserverpb.Watch/Watch",
                 "watch",
                 WatchRequest.getDefaultInstance(),
-                out -> new WatchCall(out, store, hub));
+                out -> new WatchCall(out, auth.callerOf(out), hub));
     }
 
-    private void addLeases(LeaseCalls leases) {
+    private void addLeases() {
         String service = "etcdserverpb.Lease/Lease";
         LeaseId id = LeaseId.getDefaultInstance();
-        unary(service + "Grant", "lease/grant", LeaseGrantRequest.getDefaultInstance(), leases::grant);
-        unary(service + "Revoke", "lease/revoke kv/lease/revoke", id, leases::revoke);
+        unary(service + "Grant", "lease/grant", LeaseGrantRequest.getDefaultInstance(), leases(LeaseCalls::grant));
+        unary(service + "Revoke", "lease/revoke kv/lease/revoke", id, leases(LeaseCalls::revoke));
         unary(
                 service + "TimeToLive",
                 "lease/timetolive kv/lease/timetolive",
                 LeaseTimeToLiveRequest.getDefaultInstance(),
-                leases::timeToLive);
-        unary(service + "Leases", "lease/leases kv/lease/leases", EMPTY, request -> leases.list());
+                leases(LeaseCalls::timeToLive));
+        unary(service + "Leases", "lease/leases kv/lease/leases", EMPTY, leases((leases, request) -> leases.list()));
         stream(
                 service + "KeepAlive",
                 "lease/keepalive",
                 id,
-                out -> new KeepAliveStream(out, leases, store.availability));
+                out -> new KeepAliveStream(out, new LeaseCalls(auth.callerOf(out), scans), store.availability));
     }
 
-    private void addElections(ElectionCalls elections, WatchHub hub) {
+    private void addElections() {
         String service = "v3electionpb.Election/";
         LeaderRequest leader = LeaderRequest.getDefaultInstance();
-        unary("v3lockpb.Lock/Lock", "lock/lock", LockRequest.getDefaultInstance(), elections::lock);
-        unary("v3lockpb.Lock/Unlock", "lock/unlock", UnlockRequest.getDefaultInstance(), elections::unlock);
-        unary(service + "Campaign", "election/campaign", CampaignRequest.getDefaultInstance(), elections::campaign);
-        unary(service + "Proclaim", "election/proclaim", ProclaimRequest.getDefaultInstance(), elections::proclaim);
-        unary(service + "Leader", "election/leader", leader, elections::leader);
-        unary(service + "Resign", "election/resign", ResignRequest.getDefaultInstance(), elections::resign);
-        stream(service + "Observe", "election/observe", leader, out -> new Observation(out, store, hub));
+        unary("v3lockpb.Lock/Lock", "lock/lock", LockRequest.getDefaultInstance(), elections(ElectionCalls::lock));
+        unary(
+                "v3lockpb.Lock/Unlock",
+                "lock/unlock",
+                UnlockRequest.getDefaultInstance(),
+                elections(ElectionCalls::unlock));
+        unary(
+                service + "Campaign",
+                "election/campaign",
+                CampaignRequest.getDefaultInstance(),
+                elections(ElectionCalls::campaign));
+        unary(
+                service + "Proclaim",
+                "election/proclaim",
+                ProclaimRequest.getDefaultInstance(),
+                elections(ElectionCalls::proclaim));
+        unary(service + "Leader", "election/leader", leader, elections(ElectionCalls::leader));
+        unary(
+                service + "Resign",
+                "election/resign",
+                ResignRequest.getDefaultInstance(),
+                elections(ElectionCalls::resign));
+        stream(service + "Observe", "election/observe", leader, out -> new Observation(out, auth.callerOf(out), hub));
     }
 
-    private void addMaintenance(MaintenanceCalls calls, Executor scans) {
+    private void addMaintenance(MaintenanceCalls calls) {
         String service = "etcdserverpb.Maintenance/";
-        unary(service + "Status", "maintenance/status", EMPTY, request -> calls.status());
-        unary(service + "Alarm", "maintenance/alarm", AlarmRequest.getDefaultInstance(), calls::alarm);
-        unary(service + "Defragment", "maintenance/defragment", EMPTY, request -> calls.defragment());
-        unary(service + "Hash", "maintenance/hash", HashRequest.getDefaultInstance(), calls::hash);
-        unary(service + "HashKV", "maintenance/hashkv", HashRequest.getDefaultInstance(), calls::hash);
+        unary(service + "Status", "maintenance/status", EMPTY, after(Caller.ANY_USER, request -> calls.status()));
+        unary(
+                service + "Alarm",
+                "maintenance/alarm",
+                AlarmRequest.getDefaultInstance(),
+                (caller, request) -> caller.local(
+                                request.getAction() == AlarmRequest.AlarmAction.GET
+                                        ? Caller.ANY_USER
+                                        : Permit::requireRoot)
+                        .thenCompose(view -> calls.alarm(request)));
+        unary(
+                service + "Defragment",
+                "maintenance/defragment",
+                EMPTY,
+                after(Permit::requireRoot, request -> calls.defragment()));
+        unary(
+                service + "Hash",
+                "maintenance/hash",
+                HashRequest.getDefaultInstance(),
+                after(Permit::requireRoot, calls::hash));
+        unary(
+                service + "HashKV",
+                "maintenance/hashkv",
+                HashRequest.getDefaultInstance(),
+                after(Permit::requireRoot, calls::hash));
         unary(
                 service + "MoveLeader",
                 "maintenance/transfer-leadership",
                 MoveLeaderRequest.getDefaultInstance(),
-                calls::moveLeader);
-        stream(service + "Snapshot", "maintenance/snapshot", EMPTY, out -> new SnapshotStream(out, store, scans));
-        unary("etcdserverpb.Cluster/MemberList", "cluster/member/list", EMPTY, request -> calls.members());
-        unary("etcdserverpb.Auth/AuthStatus", "auth/status", EMPTY, request -> calls.authStatus());
-        unary("etcdserverpb.Auth/Authenticate", "auth/authenticate", EMPTY, request -> {
-            throw EtcdError.NO_AUTHENTICATION.exception();
-        });
-        HealthCheckRequest health = HealthCheckRequest.getDefaultInstance();
+                after(Permit::requireRoot, calls::moveLeader));
+        stream(
+                service + "Snapshot",
+                "maintenance/snapshot",
+                EMPTY,
+                out -> new SnapshotStream(out, auth.callerOf(out), scans));
         unary(
+                "etcdserverpb.Cluster/MemberList",
+                "cluster/member/list",
+                EMPTY,
+                after(Caller.ANY_USER, request -> calls.members()));
+        HealthCheckRequest health = HealthCheckRequest.getDefaultInstance();
+        forAnyone(
                 "grpc.health.v1.Health/Check",
                 "",
                 health,
@@ -145,16 +203,113 @@ public final class Calls {
         return name.isEmpty() || all.stream().anyMatch(call -> call.method().startsWith(name + "/"));
     }
 
-    private <Q extends Message> void unary(
+    private void addUsers() {
+        String service = "etcdserverpb.Auth/";
+        NameRequest name = NameRequest.getDefaultInstance();
+        forAnyone(
+                service + "Authenticate",
+                "auth/authenticate",
+                AuthenticateRequest.getDefaultInstance(),
+                auth::authenticate);
+        unary(service + "AuthStatus", "auth/status", EMPTY, (caller, request) -> auth.status(caller));
+        unary(service + "AuthEnable", "auth/enable", EMPTY, (caller, request) -> auth.enable(caller));
+        unary(service + "AuthDisable", "auth/disable", EMPTY, change((change, request) -> change.setEnabled(false)));
+        unary(service + "UserAdd", "auth/user/add", UserAddRequest.getDefaultInstance(), auth::addUser);
+        unary(service + "UserGet", "auth/user/get", name, (caller, request) -> auth.user(caller, request.getName()));
+        unary(service + "UserList", "auth/user/list", EMPTY, (caller, request) -> auth.users(caller));
+        unary(
+                service + "UserDelete",
+                "auth/user/delete",
+                name,
+                change((change, request) -> change.setDeleteUser(request.getName())));
+        unary(
+                service + "UserChangePassword",
+                "auth/user/changepw",
+                ChangePasswordRequest.getDefaultInstance(),
+                auth::changePassword);
+        unary(
+                service + "UserGrantRole",
+                "auth/user/grant",
+                GrantRoleRequest.getDefaultInstance(),
+                change(AccountChange.Builder::setGrantRole));
+        unary(
+                service + "UserRevokeRole",
+                "auth/user/revoke",
+                RevokeRoleRequest.getDefaultInstance(),
+                change(AccountChange.Builder::setRevokeRole));
+    }
+
+    private void addRoles() {
+        String service = "etcdserverpb.Auth/Role";
+        RoleRequest role = RoleRequest.getDefaultInstance();
+        unary(
+                service + "Add",
+                "auth/role/add",
+                NameRequest.getDefaultInstance(),
+                change((change, request) -> change.setAddRole(request.getName())));
+        unary(service + "Get", "auth/role/get", role, (caller, request) -> auth.role(caller, request.getRole()));
+        unary(service + "List", "auth/role/list", EMPTY, (caller, request) -> auth.roles(caller));
+        unary(
+                service + "Delete",
+                "auth/role/delete",
+                role,
+                change((change, request) -> change.setDeleteRole(request.getRole())));
+        unary(
+                service + "GrantPermission",
+                "auth/role/grant",
+                GrantPermissionRequest.getDefaultInstance(),
+                change(AccountChange.Builder::setGrantPermission));
+        unary(
+                service + "RevokePermission",
+                "auth/role/revoke",
+                RevokePermissionRequest.getDefaultInstance(),
+                change(AccountChange.Builder::setRevokePermission));
+    }
+
+    /** Answers a request with the rights of {@code with}, which is a caller or holds one. */
+    private interface Handler<T, Q> {
+        CompletableFuture<? extends Message> answer(T with, Q request);
+    }
+
+    private <Q> Handler<Caller, Q> kv(Handler<KvCalls, Q> call) {
+        return (caller, request) -> call.answer(new KvCalls(caller, scans), request);
+    }
+
+    private <Q> Handler<Caller, Q> leases(Handler<LeaseCalls, Q> call) {
+        return (caller, request) -> call.answer(new LeaseCalls(caller, scans), request);
+    }
+
+    private <Q> Handler<Caller, Q> elections(Handler<ElectionCalls, Q> call) {
+        return (caller, request) ->
+                call.answer(new ElectionCalls(new KvCalls(caller, scans), new LeaseCalls(caller, scans), hub), request);
+    }
+
+    private <Q> Handler<Caller, Q> change(BiFunction<AccountChange.Builder, Q, AccountChange.Builder> change) {
+        return (caller, request) -> auth.change(caller, change.apply(AccountChange.newBuilder(), request));
+    }
+
+    /** For a call that reads no keys. */
+    private static <Q> Handler<Caller, Q> after(
+            Consumer<Permit> check, Function<Q, CompletableFuture<? extends Message>> call) {
+        return (caller, request) -> caller.local(check).thenCompose(view -> call.apply(request));
+    }
+
+    /** For a call that needs no user. */
+    private <Q extends Message> void forAnyone(
             String method, String paths, Q request, Function<Q, CompletableFuture<? extends Message>> handler) {
-        Function<Q, CompletableFuture<? extends Message>> withLeader =
-                one -> store.serves() ? handler.apply(one) : whenServing(() -> handler.apply(one));
-        all.add(new Call<>(
-                method,
-                split(paths),
-                request,
-                false,
-                out -> new UnaryCall<>(out, out.needsLeader() ? withLeader : handler, waitingBytes)));
+        unary(method, paths, request, (caller, one) -> handler.apply(one));
+    }
+
+    private <Q extends Message> void unary(String method, String paths, Q request, Handler<Caller, Q> handler) {
+        all.add(new Call<>(method, split(paths), request, false, out -> {
+            Caller caller = auth.callerOf(out);
+            return new UnaryCall<Q>(
+                    out,
+                    one -> !out.needsLeader() || store.serves()
+                            ? handler.answer(caller, one)
+                            : whenServing(() -> handler.answer(caller, one)),
+                    waitingBytes);
+        }));
     }
 
     /** Unlike {@code thenCompose} it passes a cancellation on, which ends the wait for a lock. */

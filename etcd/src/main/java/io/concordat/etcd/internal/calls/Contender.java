@@ -128,13 +128,15 @@ final class Contender {
 
     private void awaitDelete(KeyValue own, ByteString ahead, long from) {
         AtomicBoolean woken = new AtomicBoolean();
-        WatchHub.Handle stream = hub.open(new InnerWatch(() -> true, message -> {
-            if (message.getCreated() && message.getCanceled()) {
-                held.completeExceptionally(EtcdError.TOO_MANY_REQUESTS.exception());
-            } else if (!message.getCreated() && woken.compareAndSet(false, true)) {
-                look(own);
-            }
-        }));
+        WatchHub.Handle stream = hub.open(
+                new InnerWatch(() -> true, message -> {
+                    if (message.getCancelReason().equals(EtcdError.TOO_MANY_REQUESTS.text())) {
+                        held.completeExceptionally(EtcdError.TOO_MANY_REQUESTS.exception());
+                    } else if ((!message.getCreated() || message.getCanceled()) && woken.compareAndSet(false, true)) {
+                        look(own);
+                    }
+                }),
+                kv.caller);
         replaceWatch(stream);
         for (ByteString key : List.of(ahead, own.getKey())) {
             WatchCreateRequest.Builder deletes = WatchCreateRequest.newBuilder()

@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
+import io.concordat.etcd.internal.state.Permit;
 import io.concordat.etcd.internal.state.Requests;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Kv.CompactionRequest;
@@ -17,25 +18,32 @@ import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Ranges, puts, deletes, transactions and compaction. */
 final class KvCalls {
+    final Caller caller;
     private final StoreLink store;
     /** For work that grows with the store. */
     private final Executor scans;
 
-    KvCalls(StoreLink store, Executor scans) {
-        this.store = store;
+    KvCalls(Caller caller, Executor scans) {
+        this.caller = caller;
+        this.store = caller.store;
         this.scans = scans;
     }
 
     CompletableFuture<RangeResponse> range(RangeRequest request) {
         Requests.check(request);
-        CompletableFuture<StoreView> source = request.getSerializable() ? store.local() : store.linearizable();
+        CompletableFuture<StoreView> source = view(request.getSerializable(), permit -> permit.check(request));
         return then(source, !request.getRangeEnd().isEmpty(), view -> view.range(request)
                 .setHeader(store.header(view.revision()))
                 .build());
+    }
+
+    private CompletableFuture<StoreView> view(boolean serializable, Consumer<Permit> check) {
+        return serializable ? caller.local(check) : caller.linearizable(check);
     }
 
     private <T> CompletableFuture<T> then(
@@ -46,7 +54,7 @@ final class KvCalls {
     CompletableFuture<PutResponse> put(PutRequest request) {
         Requests.check(request);
         CompletableFuture<StoreReply> written =
-                store.write(StoreCommand.newBuilder().setPut(request));
+                caller.write(StoreCommand.newBuilder().setPut(request));
         if (!request.getPrevKv()) {
             return written.thenApply(reply -> PutResponse.newBuilder()
                     .setHeader(store.header(reply.getRevision()))
@@ -81,7 +89,7 @@ final class KvCalls {
                         request,
                         op -> !op.getRequestRange().getRangeEnd().isEmpty()
                                 || !op.getRequestDeleteRange().getRangeEnd().isEmpty());
-        return store.write(StoreCommand.newBuilder().setTxn(request))
+        return caller.write(StoreCommand.newBuilder().setTxn(request))
                 .thenCompose(reply -> then(
                         store.reaching(readsHistory ? reply.getIndex() : 0), slow, view -> view.answer(request, reply)
                                 .setHeader(store.header(reply.getRevision()))
@@ -91,13 +99,13 @@ final class KvCalls {
     private CompletableFuture<TxnResponse> read(TxnRequest request) {
         boolean serializable = Requests.any(request, op -> true)
                 && !Requests.any(request, op -> !op.getRequestRange().getSerializable());
-        return then(serializable ? store.local() : store.linearizable(), true, view -> view.read(request)
+        return then(view(serializable, permit -> permit.check(request)), true, view -> view.read(request)
                 .setHeader(store.header(view.revision()))
                 .build());
     }
 
     CompletableFuture<Done> compact(CompactionRequest request) {
-        return store.write(StoreCommand.newBuilder().setCompact(request.getRevision()))
+        return caller.write(StoreCommand.newBuilder().setCompact(request.getRevision()))
                 .thenApply(reply -> store.done(reply.getRevision()));
     }
 }

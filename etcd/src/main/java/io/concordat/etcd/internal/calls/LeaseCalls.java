@@ -2,6 +2,7 @@ package io.concordat.etcd.internal.calls;
 
 import io.concordat.bytes.Protobuf;
 import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.Permit;
 import io.concordat.etcd.internal.wire.Kv.Done;
 import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
 import io.concordat.etcd.internal.wire.Lease.LeaseGranted;
@@ -17,11 +18,13 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Leases. What depends on the time is a command, because only a new batch has the present cluster time. */
 final class LeaseCalls {
+    private final Caller caller;
     private final StoreLink store;
     private final Executor scans;
 
-    LeaseCalls(StoreLink store, Executor scans) {
-        this.store = store;
+    LeaseCalls(Caller caller, Executor scans) {
+        this.caller = caller;
+        this.store = caller.store;
         this.scans = scans;
     }
 
@@ -29,7 +32,7 @@ final class LeaseCalls {
         long id = request.getID() != 0
                 ? request.getID()
                 : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        CompletableFuture<LeaseGranted> granted = store.write(
+        CompletableFuture<LeaseGranted> granted = caller.write(
                         StoreCommand.newBuilder().setGrant(request.toBuilder().setID(id)))
                 .thenApply(reply -> granted(id, reply));
         return request.getID() != 0 ? granted : Stages.recover(granted, EtcdError.LEASE_EXISTS, () -> grant(request));
@@ -44,7 +47,7 @@ final class LeaseCalls {
     }
 
     CompletableFuture<Done> revoke(LeaseId lease) {
-        return store.write(StoreCommand.newBuilder().setRevoke(lease.getID()))
+        return caller.write(StoreCommand.newBuilder().setRevoke(lease.getID()))
                 .thenApply(reply -> store.done(reply.getRevision()));
     }
 
@@ -55,7 +58,7 @@ final class LeaseCalls {
     }
 
     private CompletableFuture<StoreReply> orGone(StoreCommand.Builder command) {
-        return Stages.recover(store.write(command), EtcdError.LEASE_NOT_FOUND, () -> store.local()
+        return Stages.recover(caller.write(command), EtcdError.LEASE_NOT_FOUND, () -> store.local()
                 .thenApply(view -> StoreReply.newBuilder()
                         .setRevision(view.revision())
                         .setRemainingSeconds(-1)
@@ -75,6 +78,7 @@ final class LeaseCalls {
             return store.reaching(reply.getIndex())
                     .thenApplyAsync(
                             view -> {
+                                caller.permit(view).requireReadable(request.getID());
                                 view.keysOf(request.getID()).forEach(key -> response.addKeys(Protobuf.string(key)));
                                 return response.build();
                             },
@@ -86,6 +90,8 @@ final class LeaseCalls {
         return store.linearizable()
                 .thenApplyAsync(
                         view -> {
+                            Permit permit = caller.permit(view);
+                            view.leases().forEach(lease -> permit.requireReadable(lease.getID()));
                             LeaseLeasesResponse.Builder response =
                                     LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision()));
                             view.leases()

@@ -15,7 +15,6 @@ import io.concordat.etcd.internal.wire.Maintenance.AlarmMember;
 import io.concordat.etcd.internal.wire.Maintenance.AlarmRequest;
 import io.concordat.etcd.internal.wire.Maintenance.AlarmResponse;
 import io.concordat.etcd.internal.wire.Maintenance.AlarmType;
-import io.concordat.etcd.internal.wire.Maintenance.AuthStatusResponse;
 import io.concordat.etcd.internal.wire.Maintenance.HashRequest;
 import io.concordat.etcd.internal.wire.Maintenance.HashResponse;
 import io.concordat.etcd.internal.wire.Maintenance.MemberListResponse;
@@ -148,12 +147,5 @@ public final class MaintenanceCalls {
                 return store.done(view.revision());
             });
         });
-    }
-
-    CompletableFuture<AuthStatusResponse> authStatus() {
-        return store.local().thenApply(view -> AuthStatusResponse.newBuilder()
-                .setHeader(store.header(view.revision()))
-                .setAuthRevision(1)
-                .build());
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@code Observe}: the leader of an election, then each new leader and each new value. */
 final class Observation implements Receiver<LeaderRequest> {
     private final Responder out;
+    private final Caller caller;
     private final StoreLink store;
     private final WatchHub.Handle watch;
     private final Runnable unguard;
@@ -26,10 +27,11 @@ final class Observation implements Receiver<LeaderRequest> {
     private long reported;
     private long from;
 
-    Observation(Responder out, StoreLink store, WatchHub hub) {
+    Observation(Responder out, Caller caller, WatchHub hub) {
         this.out = out;
-        this.store = store;
-        this.watch = hub.open(new InnerWatch(out::ready, this::changed));
+        this.caller = caller;
+        this.store = caller.store;
+        this.watch = hub.open(new InnerWatch(out::ready, this::changed), caller);
         this.unguard = out.needsLeader()
                 ? store.availability.whenLeaderless(() -> end(EtcdError.NO_LEADER.exception()))
                 : () -> {};
@@ -37,7 +39,8 @@ final class Observation implements Receiver<LeaderRequest> {
 
     @Override
     public void received(LeaderRequest request) {
-        Stages.whenDone(store.linearizable(), (view, error) -> {
+        RangeRequest holder = Contender.holder(request.getName()).build();
+        Stages.whenDone(caller.linearizable(permit -> permit.check(holder)), (view, error) -> {
             if (view != null) {
                 begin(request.getName(), view.revision());
             } else {
@@ -58,19 +61,25 @@ final class Observation implements Receiver<LeaderRequest> {
     }
 
     private synchronized void changed(WatchResponse message) {
+        StoreView view = store.newest();
+        try {
+            caller.permit(view).check(Contender.holder(name).build());
+        } catch (EtcdException e) {
+            end(e);
+            return;
+        }
         if (message.getCanceled()) {
             end((message.getCreated() ? EtcdError.TOO_MANY_REQUESTS : EtcdError.COMPACTED).exception());
         } else if (message.getCreated()) {
-            report(from);
+            report(view, from);
         }
         message.getEventsList().stream()
                 .mapToLong(event -> event.getKv().getModRevision())
                 .distinct()
-                .forEach(this::report);
+                .forEach(revision -> report(view, revision));
     }
 
-    private void report(long revision) {
-        StoreView view = store.newest();
+    private void report(StoreView view, long revision) {
         long readable = Math.max(revision, view.figures().compacted());
         for (KeyValue leader :
                 view.range(Contender.holder(name).setRevision(readable).build()).getKvsList()) {

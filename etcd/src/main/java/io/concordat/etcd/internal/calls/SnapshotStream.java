@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.KeyRange;
+import io.concordat.etcd.internal.state.Permit;
 import io.concordat.etcd.internal.state.Place;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.state.StoredEvent;
@@ -33,6 +34,7 @@ final class SnapshotStream implements Receiver<Empty> {
     private static final int ALIGNMENT = 512;
 
     private final Responder out;
+    private final Caller caller;
     private final StoreLink store;
     private final Executor scans;
     private final MessageDigest digest;
@@ -42,9 +44,10 @@ final class SnapshotStream implements Receiver<Empty> {
     private KeyRange unsent = KeyRange.ALL;
     private volatile boolean over;
 
-    SnapshotStream(Responder out, StoreLink store, Executor scans) {
+    SnapshotStream(Responder out, Caller caller, Executor scans) {
         this.out = out;
-        this.store = store;
+        this.caller = caller;
+        this.store = caller.store;
         this.scans = scans;
         try {
             this.digest = MessageDigest.getInstance("SHA-256");
@@ -55,11 +58,12 @@ final class SnapshotStream implements Receiver<Empty> {
 
     @Override
     public void received(Empty request) {
-        Stages.whenDone(store.linearizable().thenAcceptAsync(this::begin, scans), (nothing, error) -> {
-            if (error != null) {
-                out.end(error);
-            }
-        });
+        Stages.whenDone(
+                caller.linearizable(Permit::requireRoot).thenAcceptAsync(this::begin, scans), (nothing, error) -> {
+                    if (error != null) {
+                        out.end(error);
+                    }
+                });
     }
 
     private synchronized void begin(StoreView whole) {

@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
+import com.google.protobuf.ByteString;
 import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
@@ -16,6 +17,7 @@ import io.concordat.etcd.internal.wire.Store.Part;
 import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
+import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
 import io.concordat.services.ServiceLink;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +49,7 @@ public final class StoreLink {
     private static final long SPREAD_MILLIS = 2;
     /** In a series of writes the next one spreads the commit, unless it takes longer than this. */
     private static final long SERIES_MILLIS = 20;
-    /** Room in a bundle for the name of the service and the fields of a part. */
+    /** Room in a bundle for the name of the service, the sender and the fields of a part. */
     private static final int PART_OVERHEAD = 1_024;
     /** Under the least value of {@code limits.bundle-bytes}. For larger commands the present value is read. */
     private static final int ALWAYS_FITS = (16 << 10) - PART_OVERHEAD;
@@ -152,8 +154,10 @@ public final class StoreLink {
             } else if (view.figures().rules().equals(wanted)) {
                 prepared(wanted);
             } else {
-                StoreCommand command =
-                        StoreCommand.newBuilder().setRules(wanted).build();
+                StoreCommand command = StoreCommand.newBuilder()
+                        .setRules(wanted)
+                        .setSender(view.accounts().vouchFor(Sender.getDefaultInstance()))
+                        .build();
                 Stages.whenDone(
                         Stages.of(() -> submit(command)), (reply, failure) -> prepared(reply == null ? null : wanted));
             }
@@ -234,23 +238,26 @@ public final class StoreLink {
         int most = encoded.length() <= ALWAYS_FITS
                 ? ALWAYS_FITS
                 : backend.context().limits().bundleBytes() - PART_OVERHEAD;
-        CompletableFuture<Outcome> sent = encoded.length() <= most ? writes.submit(encoded) : upload(encoded, most);
+        CompletableFuture<Outcome> sent =
+                encoded.length() <= most ? writes.submit(encoded) : upload(encoded, most, command.getSender());
         writing.incrementAndGet();
         return sent.thenApply(this::reply).whenComplete((reply, thrown) -> written());
     }
 
-    private CompletableFuture<Outcome> upload(Bytes command, int most) {
+    private CompletableFuture<Outcome> upload(Bytes command, int most, ByteString sender) {
         Part.Builder part =
                 Part.newBuilder().setUpload(ThreadLocalRandom.current().nextLong());
         List<CompletableFuture<StoreReply>> stored = new ArrayList<>();
         for (int from = 0; from < command.length(); from += most) {
             Bytes content = command.slice(from, Math.min(most, command.length() - from));
             part.setNumber(stored.size()).setContent(Protobuf.string(content));
-            stored.add(writes.submit(Protobuf.encode(StoreCommand.newBuilder().setPart(part)))
+            stored.add(writes.submit(Protobuf.encode(
+                            StoreCommand.newBuilder().setSender(sender).setPart(part)))
                     .thenApply(this::reply));
         }
-        Bytes assemble = Protobuf.encode(
-                StoreCommand.newBuilder().setAssemble(part.clearContent().setNumber(stored.size())));
+        Bytes assemble = Protobuf.encode(StoreCommand.newBuilder()
+                .setSender(sender)
+                .setAssemble(part.clearContent().setNumber(stored.size())));
         return CompletableFuture.allOf(stored.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(all -> writes.submit(assemble));
     }

@@ -17,6 +17,10 @@ public interface Responder {
     /** Asks for one more request. The first comes without asking. */
     default void demand() {}
 
+    default Credentials credentials() {
+        return Credentials.NONE;
+    }
+
     /** Whether the client wants an error while this node has no leader. */
     default boolean needsLeader() {
         return false;

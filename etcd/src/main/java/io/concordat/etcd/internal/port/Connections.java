@@ -26,8 +26,14 @@ final class Connections {
         return true;
     }
 
+    /** Null if it has been closed. */
+    @Nullable
+    Channel of(@Nullable SocketAddress client) {
+        return client == null ? null : open.get(client);
+    }
+
     void disconnect(@Nullable SocketAddress client) {
-        Channel channel = client == null ? null : open.get(client);
+        Channel channel = of(client);
         if (channel != null) {
             cut(channel);
         }

@@ -41,8 +41,8 @@ final class Gateway extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private static final int MAX_PIPELINED = 16;
     private static final Pattern API = Pattern.compile("/v3(?:beta|alpha)?/(.*)");
-    private static final Pattern NOT_SUPPORTED = Pattern.compile(
-            "auth/(enable|disable|(user|role)/\\w+)|cluster/member/(add|remove|update|promote)|maintenance/downgrade");
+    private static final Pattern NOT_SUPPORTED =
+            Pattern.compile("cluster/member/(add|remove|update|promote)|maintenance/downgrade");
 
     private final Map<String, Call<?>> calls;
     private final Function<String, Optional<FullHttpResponse>> pages;
@@ -130,8 +130,7 @@ final class Gateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         List<Message> requests =
                 GatewayJson.requests(request.content().toString(StandardCharsets.UTF_8), call.request());
-        boolean needsLeader = request.headers().contains("Grpc-Metadata-hasleader", "true", true);
-        HttpExchange exchange = new HttpExchange(channel, call, needsLeader, answers, this::after);
+        HttpExchange exchange = new HttpExchange(channel, call, request.headers(), answers, this::after);
         running = exchange;
         exchange.start(requests);
         return Optional.empty();

@@ -110,6 +110,8 @@ final class GatewayJson {
     static HttpResponseStatus status(EtcdException error) {
         return switch (Status.fromCodeValue(error.status()).getCode()) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+            case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
             case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
             case FAILED_PRECONDITION -> HttpResponseStatus.PRECONDITION_FAILED;
             case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;

@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.etcd.internal.exchange.Call;
+import io.concordat.etcd.internal.exchange.Credentials;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.EtcdError;
@@ -27,6 +28,7 @@ final class GrpcExchange extends ServerCall.Listener<Bytes> implements Responder
     private final Call<?> call;
     private final Connections connections;
     private final boolean needsLeader;
+    private final Credentials credentials;
     private @Nullable Receiver<Message> receiver;
     private AnswerBudget.@Nullable Charge charge;
     private boolean begun;
@@ -37,6 +39,8 @@ final class GrpcExchange extends ServerCall.Listener<Bytes> implements Responder
         this.call = call;
         this.connections = connections;
         this.needsLeader = "true".equals(headers.get(HAS_LEADER));
+        this.credentials =
+                ClientNames.of(headers, connections.of(grpc.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
     }
 
     static ServerCall.Listener<Bytes> start(
@@ -131,6 +135,11 @@ final class GrpcExchange extends ServerCall.Listener<Bytes> implements Responder
     @Override
     public void demand() {
         grpc.request(1);
+    }
+
+    @Override
+    public Credentials credentials() {
+        return credentials;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.concordat.etcd.internal.port;
 
 import com.google.protobuf.Message;
 import io.concordat.etcd.internal.exchange.Call;
+import io.concordat.etcd.internal.exchange.Credentials;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.EtcdError;
@@ -14,6 +15,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
@@ -32,6 +34,7 @@ final class HttpExchange implements Responder {
     private final Channel channel;
     private final Call<?> call;
     private final boolean needsLeader;
+    private final Credentials credentials;
     private final AnswerBudget answers;
     /** Gets the write of the response's end. */
     private final Consumer<ChannelFuture> finished;
@@ -43,12 +46,13 @@ final class HttpExchange implements Responder {
     HttpExchange(
             Channel channel,
             Call<?> call,
-            boolean needsLeader,
+            HttpHeaders headers,
             AnswerBudget answers,
             Consumer<ChannelFuture> finished) {
         this.channel = channel;
         this.call = call;
-        this.needsLeader = needsLeader;
+        this.needsLeader = headers.contains("Grpc-Metadata-hasleader", "true", true);
+        this.credentials = ClientNames.of(headers, channel);
         this.answers = answers;
         this.finished = finished;
     }
@@ -167,6 +171,11 @@ final class HttpExchange implements Responder {
     @Override
     public void demand() {
         channel.eventLoop().execute(this::next);
+    }
+
+    @Override
+    public Credentials credentials() {
+        return credentials;
     }
 
     @Override

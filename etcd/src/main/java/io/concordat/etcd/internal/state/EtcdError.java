@@ -28,6 +28,25 @@ public enum EtcdError {
     TTL_TOO_LARGE(18, 11, "too large lease TTL"),
     NO_LEADER(19, 14, "no leader"),
     STOPPED(20, 14, "server stopped"),
+    NO_ROOT_USER(40, 9, "root user does not exist"),
+    NO_ROOT_ROLE(41, 9, "root user does not have root role"),
+    USER_EXISTS(42, 9, "user name already exists"),
+    USER_EMPTY(43, 3, "user name is empty"),
+    USER_NOT_FOUND(44, 9, "user name not found"),
+    ROLE_EXISTS(45, 9, "role name already exists"),
+    ROLE_NOT_FOUND(46, 9, "role name not found"),
+    ROLE_EMPTY(47, 3, "role name is empty"),
+    LOGIN_FAILED(48, 3, "authentication failed, invalid user ID or password"),
+    PERMISSION_NOT_GIVEN(49, 3, "permission not given"),
+    PERMISSION_DENIED(50, 7, "permission denied"),
+    ROLE_NOT_GRANTED(51, 9, "role is not granted to the user"),
+    PERMISSION_NOT_GRANTED(52, 9, "permission is not granted to the role"),
+    INVALID_TOKEN(53, 16, "invalid auth token"),
+    INVALID_MANAGEMENT(54, 3, "invalid auth management"),
+    /** The command lacks the present pass: its node has lagged, or a native client has sent it. */
+    OLD_ACCOUNTS(55, 3, "revision of auth store is old"),
+    /** Not one of etcd's. */
+    ACCOUNTS_FULL(56, 8, "users and roles take at most 4 MiB together, and 256 KiB each"),
     /** The only error after which a write may have been executed. */
     TIMED_OUT(21, 14, "request timed out");
 

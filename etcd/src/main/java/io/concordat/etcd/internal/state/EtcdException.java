@@ -5,9 +5,11 @@ public final class EtcdException extends RuntimeException {
     public static final int UNKNOWN = 2;
     public static final int INVALID_ARGUMENT = 3;
     public static final int NOT_FOUND = 5;
+    public static final int PERMISSION_DENIED = 7;
     public static final int UNIMPLEMENTED = 12;
     public static final int INTERNAL = 13;
     public static final int UNAVAILABLE = 14;
+    public static final int UNAUTHENTICATED = 16;
 
     private static final long serialVersionUID = 1L;
 

@@ -17,6 +17,8 @@ import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
 import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
+import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;
+import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -49,7 +51,13 @@ public final class EtcdStore implements StateMachine {
     private Rules rules = FIRST_RULES;
     private @Nullable Opened opened;
 
-    private record Opened(KeyedState state, Keyspace keyspace, Leases leases, Compaction compaction, Uploads uploads) {
+    private record Opened(
+            KeyedState state,
+            Keyspace keyspace,
+            Leases leases,
+            Compaction compaction,
+            Uploads uploads,
+            AccountTable accounts) {
         long bytes() {
             return keyspace.bytes() + leases.bytes() + uploads.bytes();
         }
@@ -65,7 +73,12 @@ public final class EtcdStore implements StateMachine {
     public void open(KeyedState state) {
         Keyspace keyspace = new Keyspace(state);
         opened = new Opened(
-                state, keyspace, new Leases(state, keyspace), new Compaction(state, keyspace), new Uploads(state));
+                state,
+                keyspace,
+                new Leases(state, keyspace),
+                new Compaction(state, keyspace),
+                new Uploads(state),
+                new AccountTable(state));
         Bytes stored = state.get(RULES);
         rules = stored == null
                 ? FIRST_RULES
@@ -85,9 +98,14 @@ public final class EtcdStore implements StateMachine {
         StoreReply.Builder reply = StoreReply.newBuilder();
         try {
             StoreCommand request = Protobuf.decode(StoreCommand.parser(), command.bytes());
+            Accounts accounts = store().accounts.current();
+            Sender sender = accounts.senderOf(request);
             if (request.hasAssemble()) {
                 Bytes whole = store().uploads.take(command.clientKey(), request.getAssemble());
                 request = Protobuf.decode(StoreCommand.parser(), whole);
+            }
+            if (!request.hasRules() && !request.hasPart()) {
+                new Permit(accounts, store().keyspace.leased(), sender).check(request);
             }
             execute(request, command, reply);
         } catch (MalformedException e) {
@@ -99,7 +117,7 @@ public final class EtcdStore implements StateMachine {
                 reply.setIndex(command.index()).setRevision(store().keyspace.revision()));
     }
 
-    private void execute(StoreCommand request, Command command, StoreReply.Builder reply) {
+    private void execute(StoreCommand request, Command command, StoreReply.Builder reply) throws MalformedException {
         Opened store = store();
         long now = command.clusterNanos();
         switch (request.getKindCase()) {
@@ -119,7 +137,14 @@ public final class EtcdStore implements StateMachine {
                 requireRoom(StoredEvent.cost(0, request.getPart().getContent().size()));
                 store.uploads.add(command.clientKey(), request.getPart(), now);
             }
-            case ASSEMBLE, KIND_NOT_SET -> throw EtcdError.MALFORMED.exception();
+            case ASSEMBLE -> throw EtcdError.MALFORMED.exception();
+            case KIND_NOT_SET -> {
+                if (command.revision() < Accounts.ENGINE_REVISION) {
+                    throw EtcdError.MALFORMED.exception();
+                }
+                store.accounts.apply(
+                        Protobuf.decode(AccountChange.parser(), Protobuf.bytes(request.getAccountChange())));
+            }
         }
     }
 
@@ -249,7 +274,8 @@ public final class EtcdStore implements StateMachine {
                 store.compaction.whole(),
                 store.bytes(),
                 keyspace.outdatedBytes(),
-                rules);
+                rules,
+                store.accounts.current());
         readers.accept(new StoreView(index, figures, keyspace.frozen(), store.leases.byId(), keyspace.leased()));
     }
 

@@ -10,6 +10,7 @@ import io.concordat.etcd.internal.wire.Kv.TxnResponse;
 import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
 import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
+import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +30,8 @@ public final class StoreView {
      * @param bytes heap by estimate, as the quota counts it
      * @param outdatedBytes the part of it that a compaction can free
      */
-    public record Figures(long revision, long compacted, long whole, long bytes, long outdatedBytes, Rules rules) {
+    public record Figures(
+            long revision, long compacted, long whole, long bytes, long outdatedBytes, Rules rules, Accounts accounts) {
         /** Whether not even a small put has room. */
         public boolean isFull() {
             return bytes + 4 * StoredEvent.OVERHEAD > rules.getQuotaBytes();
@@ -54,6 +56,15 @@ public final class StoreView {
 
     public Figures figures() {
         return figures;
+    }
+
+    public Accounts accounts() {
+        return figures.accounts();
+    }
+
+    /** Throws unless authentication is disabled or {@code sender} names a user. */
+    public Permit permit(Sender sender) {
+        return new Permit(accounts(), leased, sender);
     }
 
     public History history() {

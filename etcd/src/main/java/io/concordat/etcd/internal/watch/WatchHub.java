@@ -3,6 +3,7 @@ package io.concordat.etcd.internal.watch;
 import com.google.protobuf.ByteString;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
+import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.KeyRange;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds all watchers of a node from the store's history.
@@ -45,6 +47,8 @@ public final class WatchHub {
     private final AtomicLong watcherBytes = new AtomicLong();
     /** Watchers that are not behind have all events up to this revision. */
     private long position;
+    /** Those by which all watchers were last checked. */
+    private @Nullable Accounts checked;
 
     /** {@code views}: the newest view, asked only after a request. */
     public WatchHub(Executor loop, Supplier<StoreView> views, LongFunction<ResponseHeader> headers) {
@@ -92,8 +96,8 @@ public final class WatchHub {
         }
     }
 
-    public Handle open(Responder out) {
-        WatchStream stream = new WatchStream(out, headers);
+    public Handle open(Responder out, WatchRights rights) {
+        WatchStream stream = new WatchStream(out, rights, headers);
         loop.execute(() -> streams.add(stream));
         return new Handle(stream);
     }
@@ -153,8 +157,11 @@ public final class WatchHub {
     private void create(WatchStream stream, WatchCreateRequest request, StoreView view) {
         ByteString key = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[] {0}) : request.getKey();
         KeyRange range = KeyRange.of(key, request.getRangeEnd());
+        String forbidden = stream.rights.refusal(view, range);
         if (request.getStartRevision() < 0) {
             stream.refused(EtcdError.COMPACTED.text(), view.revision());
+        } else if (forbidden != null) {
+            stream.refused(forbidden, view.revision());
         } else if (range.isEmpty()) {
             stream.refused("mvcc: watcher range is empty", view.revision());
         } else if (request.getWatchId() != 0 && stream.watchers.containsKey(request.getWatchId())) {
@@ -207,6 +214,7 @@ public final class WatchHub {
     private void turn() {
         scheduled.set(false);
         StoreView view = views.get();
+        cancelForbidden(view);
         if (index.isEmpty() || position + 1 < view.figures().whole()) {
             skipTo(view.revision());
         }
@@ -228,6 +236,23 @@ public final class WatchHub {
         }
         if (more) {
             schedule();
+        }
+    }
+
+    /** Before any event of {@code view} is sent, because it may have been written after the right was revoked. */
+    private void cancelForbidden(StoreView view) {
+        if (view.accounts().equals(checked)) {
+            return;
+        }
+        checked = view.accounts();
+        for (WatchStream stream : List.copyOf(streams)) {
+            for (Watcher watcher : List.copyOf(stream.watchers.values())) {
+                String reason = stream.rights.refusal(view, watcher.range);
+                if (reason != null) {
+                    remove(watcher);
+                    stream.revoked(watcher, view.revision(), reason);
+                }
+            }
         }
     }
 

@@ -19,6 +19,7 @@ final class WatchStream {
     private static final int FRAGMENT_BYTES = Requests.MAX_BYTES - 1_024;
 
     final Responder out;
+    final WatchRights rights;
     final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     final Set<Watcher> behind = new LinkedHashSet<>();
     /** The client has asked for progress, which must reach at least this revision; 0 if it has not. */
@@ -29,7 +30,8 @@ final class WatchStream {
     private final LongFunction<ResponseHeader> headers;
     private long nextId;
 
-    WatchStream(Responder out, LongFunction<ResponseHeader> headers) {
+    WatchStream(Responder out, WatchRights rights, LongFunction<ResponseHeader> headers) {
+        this.rights = rights;
         this.out = out;
         this.headers = headers;
     }
@@ -62,6 +64,13 @@ final class WatchStream {
         out.send(message(watcher.id, revision)
                 .setCanceled(true)
                 .setCompactRevision(compacted)
+                .build());
+    }
+
+    void revoked(Watcher watcher, long revision, String reason) {
+        out.send(message(watcher.id, revision)
+                .setCanceled(true)
+                .setCancelReason(reason)
                 .build());
     }
 

@@ -1,0 +1,119 @@
+package io.concordat.etcd.internal.state;
+
+import com.google.protobuf.ByteString;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.wire.Auth.Permission;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
+import io.concordat.etcd.internal.wire.StoredAccounts.StoredUser;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The users and roles of a store at one moment. Immutable and thread-safe.
+ *
+ * <p>While authentication is enabled they include a secret. No query returns it, so only members have it. They sign
+ * tokens with it, and send a pass that is derived from it with each command. So a token is valid at every node, and a native client
+ * cannot send the store a command in the name of a user.
+ */
+public final class Accounts {
+    /** The name of the user who cannot be deleted, and of the role that may do everything. */
+    public static final String ROOT = "root";
+
+    /** The first revision of the engine with users and roles. */
+    public static final int ENGINE_REVISION = 4;
+
+    /** Of a user or a role. */
+    public static final int MAX_NAME_BYTES = 256;
+
+    public static final int SECRET_BYTES = 32;
+
+    private static final Bytes PASS_DOMAIN = Bytes.utf8("concordat/etcd/pass/1\n");
+    private static final int PASS_BYTES = 16;
+
+    final Tree<StoredUser> users;
+    final Tree<Role> roles;
+    private final long revision;
+    private final Bytes secret;
+    private final ByteString pass;
+
+    Accounts(long revision, Bytes secret, Tree<StoredUser> users, Tree<Role> roles) {
+        this.revision = revision;
+        this.secret = secret;
+        this.users = users;
+        this.roles = roles;
+        this.pass = Protobuf.string(Hash.of(PASS_DOMAIN, secret).bytes().slice(0, PASS_BYTES));
+    }
+
+    public boolean enabled() {
+        return !secret.isEmpty();
+    }
+
+    /** Counts the changes of users and roles, from 1. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Empty unless authentication is enabled. */
+    public Bytes secret() {
+        return secret;
+    }
+
+    /** The field {@code sender} of a command. Empty while authentication is disabled, as release 0.3 sends it. */
+    public ByteString vouchFor(Sender sender) {
+        return enabled() ? sender.toBuilder().setPass(pass).build().toByteString() : ByteString.EMPTY;
+    }
+
+    /** The reverse of {@link #vouchFor}. Throws unless a node has vouched with the present secret. */
+    Sender senderOf(StoreCommand command) throws MalformedException {
+        if (!enabled()) {
+            return Sender.getDefaultInstance();
+        }
+        Sender sender = Protobuf.decode(Sender.parser(), Protobuf.bytes(command.getSender()));
+        if (!MessageDigest.isEqual(sender.getPass().toByteArray(), pass.toByteArray())) {
+            throw EtcdError.OLD_ACCOUNTS.exception();
+        }
+        return sender;
+    }
+
+    public @Nullable StoredUser findUser(String name) {
+        return users.get(Bytes.utf8(name));
+    }
+
+    /** Throws if there is no such user. */
+    public StoredUser user(String name) {
+        StoredUser user = findUser(name);
+        if (user == null) {
+            throw EtcdError.USER_NOT_FOUND.exception();
+        }
+        return user;
+    }
+
+    /** Throws if there is no such role. */
+    public List<Permission> permissions(String role) {
+        Role found = roles.get(Bytes.utf8(role));
+        if (found == null) {
+            throw EtcdError.ROLE_NOT_FOUND.exception();
+        }
+        return found.stored().getPermissionsList();
+    }
+
+    public List<String> userNames() {
+        return names(users);
+    }
+
+    public List<String> roleNames() {
+        return names(roles);
+    }
+
+    private static List<String> names(Tree<?> byName) {
+        List<String> names = new ArrayList<>();
+        byName.scan(KeyRange.ALL, (name, unused) -> names.add(name.toUtf8()));
+        return names;
+    }
+}
