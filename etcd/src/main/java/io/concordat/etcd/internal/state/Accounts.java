@@ -116,4 +116,15 @@ public final class Accounts {
         byName.scan(KeyRange.ALL, (name, unused) -> names.add(name.toUtf8()));
         return names;
     }
+
+    /** For accounts of one store, where each change gives another revision or another secret. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Accounts that && revision == that.revision && secret.equals(that.secret);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(revision);
+    }
 }
