@@ -5,7 +5,6 @@ import io.concordat.bytes.Hash;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Protocol.Role;
-import io.concordat.raft.LinearizableReads.ForwardedReads;
 import io.concordat.raft.RaftMessage.AppendEntries;
 import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.Heartbeat;
@@ -15,11 +14,7 @@ import io.concordat.raft.RaftMessage.Position;
 import io.concordat.raft.RaftMessage.ReadIndexReply;
 import io.concordat.raft.RaftMessage.TimeoutNow;
 import io.concordat.raft.RaftMessage.Verdict;
-import io.concordat.raft.Voting.Candidate;
-import io.concordat.raft.Voting.PreCandidate;
-import java.util.ArrayDeque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the entries of the leader of its term, and starts an election when that leader is silent. A replica that
@@ -290,73 +285,6 @@ final class Follower implements RoleState {
         if (reset && node == core.leader() && deadline != UNSET) {
             long soon = core.now() + core.random.nextLong(RaftConfig.RESET_WAIT_NANOS);
             deadline = Math.min(deadline, soon);
-        }
-    }
-
-    /**
-     * How far the log is known to match the leader's of one term, and which positions wait for the disk before they may
-     * be acknowledged.
-     */
-    static final class Acknowledgements {
-        private final ArrayDeque<Position> waiting = new ArrayDeque<>();
-        private @Nullable Position durable;
-        private long term = -1;
-        private long session;
-        private long verified;
-
-        /** A message of {@code newTerm}'s leader arrived in {@code newSession}: what an earlier term left is void. */
-        void from(long newTerm, long newSession) {
-            if (newTerm != term) {
-                waiting.clear();
-                durable = null;
-                verified = 0;
-                term = newTerm;
-            }
-            session = newSession;
-        }
-
-        long session() {
-            return session;
-        }
-
-        /** How far the log is known to equal that of the leader of {@code currentTerm}. */
-        long verified(long currentTerm) {
-            return currentTerm == term ? verified : 0;
-        }
-
-        void matched(Position position) {
-            if (position.index() > verified) {
-                verified = position.index();
-                waiting.addLast(position);
-            }
-        }
-
-        /** The entries that waited are in the snapshot, or were never committed. */
-        void logReplaced() {
-            waiting.clear();
-            verified = 0;
-        }
-
-        /** The newest position of {@code currentTerm} that {@code durableIndex} has newly reached, or null. */
-        @Nullable
-        Position advance(long currentTerm, long durableIndex) {
-            if (currentTerm != term) {
-                return null; // a write that is done after its term acknowledges nothing
-            }
-            Position reached = null;
-            while (!waiting.isEmpty() && waiting.getFirst().index() <= durableIndex) {
-                reached = waiting.removeFirst();
-            }
-            if (reached != null) {
-                durable = reached;
-            }
-            return reached;
-        }
-
-        /** The last durable position of {@code currentTerm}, or null. */
-        @Nullable
-        Position durable(long currentTerm) {
-            return currentTerm == term ? durable : null;
         }
     }
 }

@@ -11,8 +11,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.raft.FollowerProgress.Replication;
-import io.concordat.raft.LinearizableReads.ReadRounds;
-import io.concordat.raft.LinearizableReads.ReadRounds.Question;
+import io.concordat.raft.LeaderReads.Question;
 import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.Heartbeat;
 import io.concordat.raft.RaftMessage.HeartbeatReply;
@@ -37,7 +36,7 @@ final class Leader implements RoleState {
     private final RaftCore core;
     private final TreeMap<Integer, FollowerProgress> followers = new TreeMap<>();
     private final Replication replication;
-    private final ReadRounds reads;
+    private final LeaderReads reads;
     private ClusterTime time;
     private List<Integer> voters = List.of();
     private long firstOwn;
@@ -51,7 +50,7 @@ final class Leader implements RoleState {
     Leader(RaftCore core) {
         this.core = core;
         this.replication = new Replication(core);
-        this.reads = new ReadRounds(core.config.pendingReads(), core.config.leaseNanos());
+        this.reads = new LeaderReads(core.config.pendingReads(), core.config.leaseNanos());
         this.time = new ClusterTime(core.log.lastProposedNanos(), core.now());
     }
 
@@ -357,7 +356,7 @@ final class Leader implements RoleState {
         } else if (core.log.commit() < firstOwn) {
             reads.holdUntilCommit(question);
         } else if (leaseHolds()) {
-            serve(new ReadRounds.Read(question, core.log.commit()));
+            serve(new LeaderReads.Read(question, core.log.commit()));
         } else {
             reads.add(question, core.log.commit());
             serveReads();
@@ -371,7 +370,7 @@ final class Leader implements RoleState {
                 && reads.leaseHolds(voters, core.self, core.now());
     }
 
-    private void serve(ReadRounds.Read read) {
+    private void serve(LeaderReads.Read read) {
         Question question = read.question();
         if (question.asker() == core.self) {
             core.out.add(new Effect.ServeRead(question.id(), read.index()));

@@ -2,8 +2,6 @@ package io.concordat.raft;
 
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
-import io.concordat.raft.Voting.Candidate;
-import io.concordat.raft.Voting.PreCandidate;
 
 /**
  * The role of a replica. All legal transitions:
@@ -19,7 +17,7 @@ import io.concordat.raft.Voting.PreCandidate;
  *                                 Leader also: no quorum in contact, or its own disk stalls
  * </pre>
  */
-sealed interface RoleState permits Follower, Voting.Campaign, Leader {
+sealed interface RoleState permits Follower, Campaign, Leader {
     Role role();
 
     /** Called when the role begins, except for the role in which a replica starts. */

@@ -6,7 +6,6 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.raft.RaftMessage.StateReply;
 import io.concordat.raft.RaftMessage.StateRequest;
-import io.concordat.raft.Voting.Voter;
 import java.util.TreeMap;
 
 /**

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProtocolStart.TermRun;
-import io.concordat.raft.LinearizableReads.ReadRounds;
 import io.concordat.raft.RaftLog.TermIndex;
 import java.util.Arrays;
 import java.util.List;
@@ -74,8 +73,8 @@ class CommitRuleTest {
     void readsNeedAMajorityOfDistinctVoters() {
         for (int n = 1; n <= 9; n++) {
             for (int acks = 0; acks < n; acks++) {
-                ReadRounds reads = new ReadRounds(10, 0);
-                reads.add(new ReadRounds.Question(1, 1), 5);
+                LeaderReads reads = new LeaderReads(10, 0);
+                reads.add(new LeaderReads.Question(1, 1), 5);
                 reads.begin(0);
                 List<Integer> voters = IntStream.rangeClosed(1, n).boxed().toList();
                 for (int v = 2; v <= acks + 1; v++) {

@@ -10,8 +10,6 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.StepOutput;
-import io.concordat.raft.Voting.Candidate;
-import io.concordat.raft.Voting.PreCandidate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
