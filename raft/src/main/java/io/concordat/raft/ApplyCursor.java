@@ -76,7 +76,7 @@ final class ApplyCursor {
     }
 
     private void submit(List<LogEntry> entries) {
-        int bytes = FollowerProgress.bytes(entries);
+        int bytes = RaftLog.bytes(entries);
         submitted = entries.get(entries.size() - 1).index();
         Invariant.check(submitted <= log.commit(), "entry %d executed, commit is %d", submitted, log.commit());
         running.addLast(new Running(submitted, bytes));

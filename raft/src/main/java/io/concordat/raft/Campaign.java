@@ -6,7 +6,7 @@ import io.concordat.protocol.Protocol.Role;
 import java.util.TreeSet;
 
 /** Asks all other members, again and again, until a majority agrees, a leader appears or the time is up. */
-abstract sealed class Campaign implements RoleState permits PreCandidate, Candidate {
+abstract class Campaign implements RoleState {
     final RaftCore core;
     private final TreeSet<Integer> granted = new TreeSet<>();
     private long deadline;
@@ -16,11 +16,14 @@ abstract sealed class Campaign implements RoleState permits PreCandidate, Candid
         this.core = core;
     }
 
+    /** The first step of the campaign. */
+    abstract Transition begin();
+
     /** What this role asks for, given the end of its log. */
     abstract void ask(int member, LogTail tail);
 
     /** What follows when a majority has agreed. */
-    abstract RoleState won();
+    abstract Transition won();
 
     /** No majority has agreed in time. */
     abstract void ranOut();
@@ -31,9 +34,10 @@ abstract sealed class Campaign implements RoleState permits PreCandidate, Candid
     }
 
     @Override
-    public void enter() {
-        core.clearLeader();
+    public Transition enter() {
+        core.leader.clear();
         deadline = core.now() + core.electionTimeout();
+        return begin();
     }
 
     void askAll() {
@@ -52,13 +56,15 @@ abstract sealed class Campaign implements RoleState permits PreCandidate, Candid
     }
 
     @Override
-    public void tick() {
+    public Transition tick() {
         if (core.now() >= deadline) {
             ranOut();
-            core.become(core.mayCampaign() ? new PreCandidate(core) : new Follower(core));
-        } else if (core.now() >= askAgainAt && ownVoteSynced()) {
+            return core.mayCampaign() ? Transition.PRE_VOTE : Transition.FOLLOW;
+        }
+        if (core.now() >= askAgainAt && ownVoteSynced()) {
             askAll();
         }
+        return Transition.NONE;
     }
 
     /** Many groups without a quorum must not keep the node busy. The timer keeps its precision. */
@@ -67,21 +73,9 @@ abstract sealed class Campaign implements RoleState permits PreCandidate, Candid
         return deadline - core.now() > core.config.idleNanos();
     }
 
-    /** Each voter counts once, and only if it is a member. Returns whether this decides the campaign. */
-    boolean granted(int voter) {
+    /** Each voter counts once, and only if it is a member. */
+    Transition granted(int voter) {
         granted.add(voter);
-        boolean majority = ownVoteSynced() && core.isMajority(granted);
-        if (majority) {
-            core.become(won());
-        }
-        return majority;
-    }
-
-    @Override
-    public void received(int sender, RaftMessage message) {
-        if (RaftMessage.ofLeader(message)) {
-            core.become(new Follower(core));
-            core.role().received(sender, message);
-        }
+        return ownVoteSynced() && core.isMajority(granted) ? won() : Transition.NONE;
     }
 }

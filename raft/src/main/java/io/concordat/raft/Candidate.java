@@ -15,10 +15,10 @@ final class Candidate extends Campaign {
     }
 
     @Override
-    public void enter() {
-        super.enter();
+    Transition begin() {
         core.ballot.campaign(core.self);
         askAll();
+        return Transition.NONE;
     }
 
     @Override
@@ -28,8 +28,8 @@ final class Candidate extends Campaign {
     }
 
     @Override
-    RoleState won() {
-        return new Leader(core);
+    Transition won() {
+        return Transition.LEAD;
     }
 
     @Override
@@ -43,17 +43,15 @@ final class Candidate extends Campaign {
     }
 
     @Override
-    public void synced() {
-        if (ownVoteSynced()) {
-            granted(core.self);
-        }
+    public Transition synced() {
+        return ownVoteSynced() ? granted(core.self) : Transition.NONE;
     }
 
     @Override
-    public void received(int sender, RaftMessage message) {
-        super.received(sender, message);
+    public Transition received(int sender, RaftMessage message) {
         if (message instanceof VoteReply reply && reply.granted() && reply.candidate() == core.self) {
-            granted(sender);
+            return granted(sender);
         }
+        return Transition.NONE;
     }
 }

@@ -5,6 +5,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Protocol.Role;
+import io.concordat.protocol.SnapshotMark;
 import io.concordat.raft.RaftMessage.AppendEntries;
 import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.Heartbeat;
@@ -25,12 +26,14 @@ final class Follower implements RoleState {
 
     private final RaftCore core;
     private final ForwardedReads reads;
+    private final Acknowledgements acknowledgements;
     private long deadline = UNSET;
     private boolean excused;
 
-    Follower(RaftCore core) {
+    Follower(RaftCore core, ForwardedReads reads, Acknowledgements acknowledgements) {
         this.core = core;
-        this.reads = new ForwardedReads(core);
+        this.reads = reads;
+        this.acknowledgements = acknowledgements;
     }
 
     @Override
@@ -39,57 +42,85 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public void enter() {
+    public Transition enter() {
+        restartTimer();
+        return Transition.NONE;
+    }
+
+    private void restartTimer() {
         deadline = core.now() + core.electionTimeout();
         excused = false;
     }
 
     @Override
-    public void tick() {
+    public Transition tick() {
+        long now = core.now();
         if (deadline == UNSET) {
-            enter();
+            restartTimer();
             if (core.firstLeader == core.self && core.term() == 0) {
-                deadline = core.now();
+                deadline = now;
             }
         }
-        reads.tick();
-        if (core.leader() != 0) {
-            core.timeout.observe(core.leaderDelay(), core.now());
+        reads.tick(now, core.timeout.nanos());
+        if (core.leader.node() != 0) {
+            core.timeout.observe(core.leader.delay(now), now);
         }
-        if ((core.now() < deadline && !core.isOnlyMember()) || core.boundByLease()) {
-            return;
+        if ((now < deadline && !core.isOnlyMember()) || core.leader.leaseBinds(now)) {
+            return Transition.NONE;
         }
         if (core.mayCampaign()) {
-            core.out.because(core.leaderSilence());
-            core.become(new PreCandidate(core));
-        } else if (core.now() >= deadline) {
-            enter();
+            core.out.because(core.leader.silence(now));
+            return Transition.PRE_VOTE;
         }
+        if (now >= deadline) {
+            restartTimer();
+        }
+        return Transition.NONE;
     }
 
     @Override
-    public void received(int sender, RaftMessage message) {
-        if (message instanceof AppendEntries append) {
-            if (fromLeader(sender, true, append.acknowledged())) {
-                core.leaderCommitted(append.commit());
-                append(sender, append);
-            }
-        } else if (message instanceof InstallSnapshot offer) {
-            if (fromLeader(sender, true, offer.acknowledged())) {
-                core.leaderCommitted(offer.mark().index());
-                offered(sender, offer);
-            }
-        } else if (message instanceof ReadIndexReply reply) {
+    public Transition received(int sender, RaftMessage message) {
+        if (message instanceof ReadIndexReply reply) {
             reads.answered(sender, reply);
         } else if (message instanceof TimeoutNow request) {
-            campaign(sender, request);
-        } else if (message instanceof Heartbeat beat && fromLeader(sender, false, beat.acknowledged())) {
-            // The leader's commit index applies only to the part of the log that this leader has shown to match.
-            core.log.commitTo(Math.min(beat.index(), core.acknowledgements.verified(core.term())));
-            acknowledge(sender);
-            if (!core.recovery.stateLost()) {
-                core.out.send(sender, new HeartbeatReply(core.term(), beat.round(), core.isFull()));
-            }
+            return takeOver(sender, request);
+        } else if (message instanceof AppendEntries append) {
+            return fromLeader(sender, append, append.acknowledged());
+        } else if (message instanceof InstallSnapshot offer) {
+            return fromLeader(sender, offer, offer.acknowledged());
+        } else if (message instanceof Heartbeat beat) {
+            return fromLeader(sender, beat, beat.acknowledged());
+        }
+        return Transition.NONE;
+    }
+
+    /** {@code acknowledged}: what the leader has on record of this replica. A shorter log proves a state loss. */
+    private Transition fromLeader(int sender, RaftMessage message, long acknowledged) {
+        if (!core.leader.accept(sender, message instanceof RaftMessage.Signed, core.term(), core.now())) {
+            return Transition.NONE;
+        }
+        restartTimer();
+        if (core.recovery.beginIfLacking(acknowledged)) {
+            return Transition.FOLLOW;
+        }
+        if (message instanceof AppendEntries append) {
+            core.leader.committed(append.commit());
+            append(sender, append);
+        } else if (message instanceof InstallSnapshot offer) {
+            core.leader.committed(offer.mark().index());
+            offered(sender, offer);
+        } else if (message instanceof Heartbeat beat) {
+            heartbeat(sender, beat);
+        }
+        return Transition.NONE;
+    }
+
+    private void heartbeat(int sender, Heartbeat beat) {
+        // The leader's commit index applies only to the part of the log that this leader has shown to match.
+        core.log.commitTo(Math.min(beat.index(), acknowledgements.verified(core.term())));
+        acknowledge(sender);
+        if (!core.recovery.stateLost()) {
+            core.out.send(sender, new HeartbeatReply(core.term(), beat.round(), core.isFull()));
         }
     }
 
@@ -101,12 +132,12 @@ final class Follower implements RoleState {
 
     @Override
     public boolean quiescent() {
-        return core.leaderAlive() && reads.isEmpty();
+        return core.leader.alive(core.now()) && reads.isEmpty();
     }
 
     @Override
     public void heardFrom(int node, long nanos) {
-        if (core.leaderHeard(node, nanos)) {
+        if (core.leader.heardFrom(node, nanos)) {
             core.timeout.observe(0, core.now()); // a sleeping group gets no ticks
             deadline = nanos + core.electionTimeout();
             excused = false;
@@ -114,7 +145,11 @@ final class Follower implements RoleState {
     }
 
     void readRequested(long id) {
-        reads.ask(id);
+        if (core.recovery.stateLost()) {
+            core.out.add(new Effect.RefuseRead(id));
+        } else {
+            reads.ask(id, core.now());
+        }
     }
 
     @Override
@@ -125,24 +160,14 @@ final class Follower implements RoleState {
     /**
      * Leadership transfer: replicas that still receive the old leader's heartbeats refuse a pre-vote (thesis §4.2.3).
      */
-    private void campaign(int sender, TimeoutNow request) {
+    private Transition takeOver(int sender, TimeoutNow request) {
         LogTail tail = core.log.tail();
         boolean complete = tail.term() == request.lastTerm() && tail.index() == request.index();
-        if (sender == core.leader() && complete && core.mayCampaign()) {
+        if (sender == core.leader.node() && complete && core.mayCampaign()) {
             core.out.because("node " + sender + " transfers its leadership");
-            core.become(new Candidate(core, true));
+            return Transition.TAKE_OVER;
         }
-    }
-
-    /**
-     * Restarts the election timer. False if the sender is not the leader, or if its message proves a state loss here.
-     */
-    private boolean fromLeader(int sender, boolean signed, long acknowledged) {
-        if (!core.acceptLeader(sender, signed)) {
-            return false;
-        }
-        enter();
-        return !core.lacksAcknowledged(acknowledged);
+        return Transition.NONE;
     }
 
     private void append(int sender, AppendEntries message) {
@@ -152,7 +177,7 @@ final class Follower implements RoleState {
             core.out.add(new Effect.ReportByzantine(sender, contradiction));
             return;
         }
-        core.acknowledgements.from(core.term(), message.session());
+        acknowledgements.from(core.term(), message.session());
         Position previous = message.previous();
         if (previous.index() < log.boundary().index()) {
             matched(sender, Position.of(log.boundary()), 0); // everything up to there is committed, so it matches
@@ -177,7 +202,7 @@ final class Follower implements RoleState {
 
     /** The logs match up to {@code at}, and the leader has committed {@code commit}. */
     private void matched(int sender, Position at, long commit) {
-        core.acknowledgements.matched(at);
+        acknowledgements.matched(at);
         // Up to what this message has shown to match, never up to our own last entry.
         core.log.commitTo(Math.min(commit, at.index()));
         if (!acknowledge(sender) && at.index() <= core.log.durable()) {
@@ -194,7 +219,7 @@ final class Follower implements RoleState {
             core.out.add(new Effect.ReportByzantine(sender, contradiction));
             return;
         }
-        core.acknowledgements.from(core.term(), offer.session());
+        acknowledgements.from(core.term(), offer.session());
         if (core.snapshots.isSwapping(offer.mark())) {
             return; // acknowledged when the state is swapped in
         }
@@ -207,18 +232,26 @@ final class Follower implements RoleState {
         }
     }
 
+    /** The state of {@code mark} will be swapped in before anything after it is executed. */
+    void fetched(SnapshotMark mark) {
+        if (core.snapshots.install(mark)) {
+            core.applying.restart(mark.index());
+            acknowledgements.logReplaced();
+        }
+    }
+
     /** A snapshot has replaced log and state up to {@code position}. */
     void installed(LogTail position) {
-        core.acknowledgements.matched(Position.of(position));
-        synced();
+        acknowledgements.matched(Position.of(position));
+        acknowledgeDurable();
     }
 
     /** No member can supply the snapshot at {@code position}: the leader may offer another one. */
     void declineSnapshot(LogTail position) {
-        if (core.leader() != 0) {
+        if (core.leader.node() != 0) {
             LogTail tail = core.log.tail();
             Position refused = new Position(position.index(), tail.term(), Hash.ZERO);
-            answer(core.leader(), Verdict.REFUSED, refused, tail.index());
+            answer(core.leader.node(), Verdict.REFUSED, refused, tail.index());
         }
     }
 
@@ -242,8 +275,8 @@ final class Follower implements RoleState {
 
     /** Acknowledges what has become durable since the last time; returns whether there was anything. */
     private boolean acknowledge(int leader) {
-        Position reached = core.acknowledgements.advance(core.term(), core.log.durable());
-        Position known = core.acknowledgements.durable(core.term());
+        Position reached = acknowledgements.advance(core.term(), core.log.durable());
+        Position known = acknowledgements.durable(core.term());
         if (core.recovery.refilled(known == null ? -1 : known.index())) {
             core.ballot.recovered(core.self);
             reached = known;
@@ -261,14 +294,19 @@ final class Follower implements RoleState {
 
     private void answer(int leader, Verdict verdict, Position at, long hint) {
         long afterSeq = Math.max(core.ballot.seq(), core.log.writes.doneSeq());
-        long session = core.acknowledgements.session();
+        long session = acknowledgements.session();
         core.out.sendAfterSync(leader, new AppendReply(core.term(), verdict, at, hint, session), afterSeq);
     }
 
     @Override
-    public void synced() {
-        if (core.leader() != 0) {
-            acknowledge(core.leader());
+    public Transition synced() {
+        acknowledgeDurable();
+        return Transition.NONE;
+    }
+
+    private void acknowledgeDurable() {
+        if (core.leader.node() != 0) {
+            acknowledge(core.leader.node());
         }
     }
 
@@ -282,7 +320,7 @@ final class Follower implements RoleState {
 
     @Override
     public void unreachable(int node, boolean reset) {
-        if (reset && node == core.leader() && deadline != UNSET) {
+        if (reset && node == core.leader.node() && deadline != UNSET) {
             long soon = core.now() + core.random.nextLong(RaftConfig.RESET_WAIT_NANOS);
             deadline = Math.min(deadline, soon);
         }

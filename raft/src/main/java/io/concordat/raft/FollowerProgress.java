@@ -1,12 +1,7 @@
 package io.concordat.raft;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.bytes.Hash;
-import io.concordat.protocol.Effect;
-import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.raft.RaftMessage.AppendEntries;
-import io.concordat.raft.RaftMessage.InstallSnapshot;
 import io.concordat.raft.RaftMessage.Position;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayDeque;
@@ -130,19 +125,11 @@ final class FollowerProgress {
         if (inFlight.isEmpty()) {
             waitingSince = now;
         }
-        int size = bytes(entries);
+        int size = RaftLog.bytes(entries);
         reached = Position.of(entries.get(entries.size() - 1));
         inFlight.addLast(new InFlight(reached.index(), size));
         bytesInFlight += size;
         next = reached.index() + 1;
-    }
-
-    static int bytes(List<LogEntry> entries) {
-        int size = 0;
-        for (LogEntry entry : entries) {
-            size += entry.size();
-        }
-        return size;
     }
 
     /** Everything up to {@code index} has arrived. {@code counts}: it is durable, and may count towards a commit. */
@@ -240,6 +227,35 @@ final class FollowerProgress {
         return offered == null ? held : offered.index();
     }
 
+    /** The snapshot that was offered last, until the follower has answered the offer. */
+    @Nullable
+    SnapshotMark offered() {
+        return offered;
+    }
+
+    /** Whether a probe or an offer is unanswered, so that nothing else may be sent. */
+    boolean awaitsProbeAnswer() {
+        return probeSent;
+    }
+
+    /** Whether the next entries are being read from disk. */
+    boolean awaitsRead() {
+        return readToken != 0;
+    }
+
+    void reading(long token) {
+        readToken = token;
+    }
+
+    /** Returns whether {@code token} names the read that this follower waits for. */
+    boolean readDone(long token) {
+        boolean awaited = token == readToken;
+        if (awaited) {
+            readToken = 0;
+        }
+        return awaited;
+    }
+
     private void probe(long from) {
         next = from;
         probing = true;
@@ -252,121 +268,5 @@ final class FollowerProgress {
 
     private void check() {
         Invariant.check(next > match, "next %d must exceed match %d", next, match);
-    }
-
-    /** Sends a follower what it lacks: from memory before the leader's own write is done, or from disk. */
-    static final class Replication {
-        private final RaftCore core;
-
-        Replication(RaftCore core) {
-            this.core = core;
-        }
-
-        /** Sends as much as the follower's window admits. */
-        void replicate(int node, FollowerProgress progress) {
-            RaftLog log = core.log;
-            int full = core.config.appendBytes();
-            while (progress.readToken == 0) {
-                if (progress.next <= log.boundary().index()) {
-                    offer(node, progress);
-                    return;
-                }
-                Hash before = log.knownHash(progress.next - 1);
-                List<LogEntry> entries = before == null ? null : log.cache.range(progress.next, log.lastIndex(), full);
-                if (before == null || entries == null) {
-                    if (progress.admits(full, full)) {
-                        readFor(progress);
-                    }
-                    return;
-                }
-                if (!progress.admits(bytes(entries), full / 2)) {
-                    return;
-                }
-                send(node, progress, before, entries);
-            }
-        }
-
-        /**
-         * Offers a snapshot, because the log no longer holds what the follower lacks; again while there is no answer.
-         */
-        private void offer(int node, FollowerProgress progress) {
-            if (progress.probing && !progress.admits(0, 0)) {
-                return;
-            }
-            SnapshotMark before = progress.offered;
-            boolean continues =
-                    before != null && before.index() >= core.log.boundary().index();
-            SnapshotMark mark = continues ? before : core.log.snapshot();
-            if (mark == null) {
-                throw new Invariant.Violation("the log begins after " + core.log.boundary() + " without a snapshot");
-            }
-            progress.offering(mark, core.now());
-            core.out.send(node, new InstallSnapshot(core.term(), mark, progress.session, progress.acknowledged));
-        }
-
-        /** Asks whether what was sent has arrived: without entries, so that a slow link is not made slower. */
-        void askAgain(int node, FollowerProgress progress) {
-            Position question = progress.askAgain(core.log.boundary().index(), core.now());
-            if (question != null) {
-                append(node, progress, question, List.of());
-            }
-        }
-
-        /** Also reads the entry before the next one, because its hash is where the chain begins. */
-        private void readFor(FollowerProgress progress) {
-            long from = Math.max(core.log.boundary().index() + 1, progress.next - 1);
-            long to = Math.max(from, core.log.durable());
-            progress.readToken = core.nextToken();
-            core.out.add(new Effect.ReadLog(progress.readToken, from, to, core.config.readBytes()));
-        }
-
-        /** Sends what was read if the follower still lacks it; otherwise the next tick continues. */
-        void read(int node, FollowerProgress progress, Event.LogRead read) {
-            if (read.token() != progress.readToken) {
-                return;
-            }
-            progress.readToken = 0;
-            RaftLog log = core.log;
-            long from = Math.max(log.boundary().index() + 1, progress.next - 1);
-            List<LogEntry> found = read.entries();
-            if (!log.confirms(found, from)) {
-                return;
-            }
-            int limit = core.config.appendBytes();
-            boolean withPrevious = from < progress.next;
-            Hash before = withPrevious ? found.get(0).hash() : log.boundary().hash();
-            List<LogEntry> entries = upTo(found, withPrevious ? 1 : 0, limit);
-            if (entries.isEmpty()) {
-                entries = log.cache.range(progress.next, log.lastIndex(), limit);
-            }
-            if (entries != null && progress.admits(bytes(entries), 0)) {
-                send(node, progress, before, entries);
-                replicate(node, progress);
-            }
-        }
-
-        private static List<LogEntry> upTo(List<LogEntry> found, int from, int limit) {
-            int to = from;
-            long size = 0;
-            while (to < found.size() && (to == from || size + found.get(to).size() <= limit)) {
-                size += found.get(to).size();
-                to++;
-            }
-            return List.copyOf(found.subList(from, to));
-        }
-
-        private void send(int node, FollowerProgress progress, Hash before, List<LogEntry> entries) {
-            long previous = progress.next - 1;
-            Position position = new Position(previous, core.log.terms.at(previous), before);
-            append(node, progress, position, entries);
-            progress.sent(position, entries, core.now());
-        }
-
-        private void append(int node, FollowerProgress progress, Position previous, List<LogEntry> entries) {
-            long commit = core.log.commit();
-            core.out.send(
-                    node,
-                    new AppendEntries(core.term(), previous, entries, commit, progress.session, progress.acknowledged));
-        }
     }
 }

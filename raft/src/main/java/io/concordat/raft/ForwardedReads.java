@@ -1,8 +1,10 @@
 package io.concordat.raft;
 
 import io.concordat.protocol.Effect;
+import io.concordat.protocol.StepOutput;
 import io.concordat.raft.RaftMessage.ReadIndex;
 import io.concordat.raft.RaftMessage.ReadIndexReply;
+import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.Iterator;
 import java.util.TreeMap;
 
@@ -16,26 +18,36 @@ final class ForwardedReads {
 
     private record Pending(long readId, int leader, long term, long since) {}
 
-    private final RaftCore core;
+    private final KnownLeader knownLeader;
+    private final Ballot ballot;
+    private final int limit;
+    private final RandomSource random;
+    private final StepOutput out;
     private final TreeMap<Long, Pending> pending = new TreeMap<>();
+    private long nonce;
 
-    ForwardedReads(RaftCore core) {
-        this.core = core;
+    ForwardedReads(KnownLeader knownLeader, Ballot ballot, int limit, RandomSource random, StepOutput out) {
+        this.knownLeader = knownLeader;
+        this.ballot = ballot;
+        this.limit = limit;
+        this.random = random;
+        this.out = out;
     }
 
     boolean isEmpty() {
         return pending.isEmpty();
     }
 
-    void ask(long readId) {
-        int leader = core.leader();
-        if (leader == 0 || core.recovery.stateLost() || pending.size() >= core.config.pendingReads()) {
-            core.refuseRead(readId);
+    void ask(long readId, long now) {
+        int leader = knownLeader.node();
+        if (leader == 0 || pending.size() >= limit) {
+            refuse(readId);
             return;
         }
-        long nonce = core.nextNonce();
-        pending.put(nonce, new Pending(readId, leader, core.term(), core.now()));
-        core.out.send(leader, new ReadIndex(core.term(), nonce));
+        // Unique also across incarnations, except with a probability of 2^-64.
+        nonce = nonce == 0 ? random.nextLong() : nonce + 1;
+        pending.put(nonce, new Pending(readId, leader, ballot.term(), now));
+        out.send(leader, new ReadIndex(ballot.term(), nonce));
     }
 
     void answered(int sender, ReadIndexReply reply) {
@@ -45,30 +57,33 @@ final class ForwardedReads {
         }
         pending.remove(reply.nonce());
         if (reply.granted()) {
-            core.out.add(new Effect.ServeRead(read.readId(), reply.index()));
+            out.add(new Effect.ServeRead(read.readId(), reply.index()));
         } else {
-            core.refuseRead(read.readId());
+            refuse(read.readId());
         }
     }
 
     /** Refuses reads whose leader is silent or no longer leads. */
-    void tick() {
-        long timeout = core.timeout.nanos();
+    void tick(long now, long timeout) {
         for (Iterator<Pending> all = pending.values().iterator(); all.hasNext(); ) {
             Pending read = all.next();
-            long waited = core.now() - read.since();
-            if (read.term() != core.term()
+            long waited = now - read.since();
+            if (read.term() != ballot.term()
                     || waited >= MAX_ELECTION_TIMEOUTS * timeout
-                    || (waited >= timeout && !core.leaderAlive())) {
+                    || (waited >= timeout && !knownLeader.alive(now))) {
                 all.remove();
-                core.refuseRead(read.readId());
+                refuse(read.readId());
             }
         }
     }
 
     /** Refuses all reads: this replica is no longer a follower. */
     void refuseAll() {
-        pending.values().forEach(read -> core.refuseRead(read.readId()));
+        pending.values().forEach(read -> refuse(read.readId()));
         pending.clear();
+    }
+
+    private void refuse(long readId) {
+        out.add(new Effect.RefuseRead(readId));
     }
 }

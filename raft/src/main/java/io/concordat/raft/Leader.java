@@ -10,7 +10,6 @@ import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
-import io.concordat.raft.FollowerProgress.Replication;
 import io.concordat.raft.LeaderReads.Question;
 import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.Heartbeat;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Orders proposals, replicates them, commits what a majority holds ({@link #advanceCommit}) and confirms reads. Steps
- * down in {@link #tick} without a quorum, and in {@link RaftCore#adopt} for a later term.
+ * down in {@link #tick} without a quorum, and in {@link Roles#adopt} for a later term.
  */
 final class Leader implements RoleState {
     /** After so many election timeouts without contact, a follower gets a snapshot when it returns. */
@@ -35,6 +34,7 @@ final class Leader implements RoleState {
 
     private final RaftCore core;
     private final TreeMap<Integer, FollowerProgress> followers = new TreeMap<>();
+    private final LeadershipTransfer transfer;
     private final Replication replication;
     private final LeaderReads reads;
     private ClusterTime time;
@@ -47,9 +47,10 @@ final class Leader implements RoleState {
     private long yieldAt = Long.MIN_VALUE;
     private Effect.Intake announced = Effect.Intake.OPEN;
 
-    Leader(RaftCore core) {
+    Leader(RaftCore core, LeadershipTransfer transfer) {
         this.core = core;
-        this.replication = new Replication(core);
+        this.transfer = transfer;
+        this.replication = new Replication(core.term(), core.log, core.config, core.out, core::nextToken);
         this.reads = new LeaderReads(core.config.pendingReads(), core.config.leaseNanos());
         this.time = new ClusterTime(core.log.lastProposedNanos(), core.now());
     }
@@ -60,8 +61,8 @@ final class Leader implements RoleState {
     }
 
     @Override
-    public void enter() {
-        core.lead();
+    public Transition enter() {
+        core.leader.lead();
         firstOwn = core.log.lastIndex() + 1;
         tickedAt = core.now();
         voters = core.members().members().stream().map(Member::node).toList();
@@ -73,6 +74,7 @@ final class Leader implements RoleState {
         // Entries of earlier terms are committed only together with one of this term (paper §5.4.2, §8).
         append(0, List.of());
         heartbeat();
+        return Transition.NONE;
     }
 
     private void append(long wallMillis, List<Bundle> bundles) {
@@ -83,7 +85,7 @@ final class Leader implements RoleState {
         long proposed = Math.max(log.lastProposedNanos(), time.at(core.now()));
         Batch batch = Batch.of(log.lastIndex() + 1, proposed, wallMillis, bundles);
         log.append(LogChain.append(log.tail().hash(), core.term(), batch, core.context));
-        followers.forEach(replication::replicate);
+        followers.forEach((node, progress) -> replication.replicate(node, progress, core.now()));
     }
 
     void proposed(Event.Proposed proposal) {
@@ -110,7 +112,7 @@ final class Leader implements RoleState {
     }
 
     private Effect.Intake intake() {
-        int successor = core.transfer.successor();
+        int successor = transfer.successor();
         if (successor != 0) {
             return new Effect.Intake(Effect.Proposals.HELD, successor);
         }
@@ -128,24 +130,33 @@ final class Leader implements RoleState {
 
     /** With a full disk this leader can only serve reads, so it transfers leadership to a member that has room. */
     private void yieldForSpace() {
-        if (core.isFull() && core.now() >= yieldAt && !core.transfer.inProgress()) {
+        if (core.isFull() && core.now() >= yieldAt && !transfer.inProgress()) {
             int successor = bestSuccessor();
             FollowerProgress progress = followers.get(successor);
             if (progress != null && !progress.full) {
                 yieldAt = core.now() + 2 * core.timeout.nanos();
-                core.transfer.request(0, successor, this);
+                transferRequested(0, successor);
             }
         }
     }
 
-    /** Whether {@code node} has synced the whole log. */
-    boolean hasWholeLog(int node) {
-        FollowerProgress progress = followers.get(node);
-        return progress != null && progress.match() == core.log.lastIndex();
+    /** {@code node} 0: the best successor. */
+    void transferRequested(long requestId, int node) {
+        if (transfer.begin(requestId, node == 0 ? bestSuccessor() : node, core.now())) {
+            handOverIfReady();
+        }
+    }
+
+    /** The successor must have synced the whole log, or it would not be elected. */
+    private void handOverIfReady() {
+        FollowerProgress successor = followers.get(transfer.successor());
+        if (successor != null && successor.match() == core.log.lastIndex()) {
+            transfer.sendTimeoutNow(core.now());
+        }
     }
 
     /** The member in contact that has room and has synced most; 0 for none. */
-    int bestSuccessor() {
+    private int bestSuccessor() {
         int best = 0;
         long most = -1;
         for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
@@ -171,11 +182,10 @@ final class Leader implements RoleState {
     }
 
     @Override
-    public void tick() {
+    public Transition tick() {
         if (core.diskStalls() || !hasQuorum()) {
             core.timeout.termRanOut(core.term());
-            core.stepDown();
-            return;
+            return Transition.FOLLOW;
         }
         core.timeout.observe(delay(), core.now());
         if (commitStalls()) {
@@ -188,15 +198,16 @@ final class Leader implements RoleState {
         yieldForSpace();
         followers.forEach((node, progress) -> {
             if (progress.overdue(core.now(), core.timeout.nanos() / 2)) {
-                replication.askAgain(node, progress);
+                replication.askAgain(node, progress, core.now());
             }
-            replication.replicate(node, progress);
+            replication.replicate(node, progress, core.now());
         });
+        return Transition.NONE;
     }
 
     @Override
     public boolean idle() {
-        return core.log.commit() == core.log.lastIndex() && reads.isEmpty() && !core.transfer.inProgress();
+        return core.log.commit() == core.log.lastIndex() && reads.isEmpty() && !transfer.inProgress();
     }
 
     @Override
@@ -255,14 +266,14 @@ final class Leader implements RoleState {
             long commit = Math.min(core.log.commit(), progress.match());
             core.out.send(node, new Heartbeat(core.term(), commit, reads.round(), progress.acknowledged()));
         });
-        core.transfer.sendTimeoutNowIfReady(this);
+        handOverIfReady();
     }
 
     @Override
-    public void received(int sender, RaftMessage message) {
+    public Transition received(int sender, RaftMessage message) {
         FollowerProgress progress = followers.get(sender);
         if (message instanceof RaftMessage.AppendEntries || message instanceof RaftMessage.InstallSnapshot) {
-            core.acceptLeader(sender, true); // reports the second leader of this term, and refuses it
+            core.leader.accept(sender, true, core.term(), core.now()); // reports and refuses a second leader
         } else if (progress != null && message instanceof AppendReply reply && reply.session() == progress.session()) {
             replied(sender, progress, reply);
         } else if (progress != null && message instanceof HeartbeatReply reply) {
@@ -274,6 +285,7 @@ final class Leader implements RoleState {
         } else if (progress != null && message instanceof ReadIndex question) {
             readRequested(new Question(sender, question.nonce()));
         }
+        return Transition.NONE;
     }
 
     private void replied(int sender, FollowerProgress progress, AppendReply reply) {
@@ -299,14 +311,15 @@ final class Leader implements RoleState {
             }
             progress.arrived(reply.index(), counts, core.now());
             advanceCommit();
-            core.transfer.sendTimeoutNowIfReady(this);
+            handOverIfReady();
         }
-        replication.replicate(sender, progress);
+        replication.replicate(sender, progress, core.now());
     }
 
     @Override
-    public void synced() {
+    public Transition synced() {
         advanceCommit();
+        return Transition.NONE;
     }
 
     @Override
@@ -365,9 +378,7 @@ final class Leader implements RoleState {
 
     /** After a transfer has begun there is no lease: voters elect the successor in spite of their promise. */
     private boolean leaseHolds() {
-        return !core.transfer.inProgress()
-                && !core.transfer.released()
-                && reads.leaseHolds(voters, core.self, core.now());
+        return !transfer.inProgress() && !transfer.released() && reads.leaseHolds(voters, core.self, core.now());
     }
 
     private void serve(LeaderReads.Read read) {
@@ -381,7 +392,7 @@ final class Leader implements RoleState {
 
     private void refuse(Question question) {
         if (question.asker() == core.self) {
-            core.refuseRead(question.id());
+            core.out.add(new Effect.RefuseRead(question.id()));
         } else {
             core.out.send(question.asker(), new ReadIndexReply(core.term(), 0, question.id(), false));
         }
@@ -413,7 +424,7 @@ final class Leader implements RoleState {
 
     @Override
     public void logRead(Event.LogRead read) {
-        followers.forEach((node, progress) -> replication.read(node, progress, read));
+        followers.forEach((node, progress) -> replication.read(node, progress, read, core.now()));
     }
 
     @Override
@@ -428,11 +439,12 @@ final class Leader implements RoleState {
         } else {
             progress.reconnected();
         }
-        replication.replicate(node, progress);
+        replication.replicate(node, progress, core.now());
     }
 
     @Override
     public void unreachable(int node, boolean reset) {
+        transfer.unreachable(node);
         FollowerProgress progress = followers.get(node);
         if (progress != null) {
             progress.connected = false;
@@ -441,7 +453,8 @@ final class Leader implements RoleState {
 
     @Override
     public void leave() {
+        core.leader.clear();
         // Other members find out from the new term, or from a timeout.
-        reads.abandon().stream().filter(q -> q.asker() == core.self).forEach(q -> core.refuseRead(q.id()));
+        reads.abandon().stream().filter(q -> q.asker() == core.self).forEach(this::refuse);
     }
 }

@@ -4,6 +4,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.StepOutput;
 import io.concordat.raft.RaftMessage.TimeoutNow;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +17,20 @@ import org.jspecify.annotations.Nullable;
 final class LeadershipTransfer {
     private record Pending(long requestId, int successor, long term, boolean requested, long until) {}
 
-    private final RaftCore core;
+    private final int self;
+    private final RaftLog log;
+    private final Ballot ballot;
+    private final ElectionTimeout timeout;
+    private final StepOutput out;
     private @Nullable Pending pending;
     private long releasedTerm = -1;
 
-    LeadershipTransfer(RaftCore core) {
-        this.core = core;
+    LeadershipTransfer(int self, RaftLog log, Ballot ballot, ElectionTimeout timeout, StepOutput out) {
+        this.self = self;
+        this.log = log;
+        this.ballot = ballot;
+        this.timeout = timeout;
+        this.out = out;
     }
 
     boolean inProgress() {
@@ -38,65 +47,64 @@ final class LeadershipTransfer {
      * leader is alive, so that no lease is valid until the term ends.
      */
     boolean released() {
-        return releasedTerm == core.term();
+        return releasedTerm == ballot.term();
     }
 
-    /** {@code node} 0: the best successor that {@code leader} can find. */
-    void request(long requestId, int node, Leader leader) {
-        int successor = node == 0 ? leader.bestSuccessor() : node;
-        if (successor == core.self) {
-            answer(requestId, new AdminRequest.Outcome.Leads(successor, core.term()));
+    /** Returns whether a transfer begins; otherwise the request is answered. {@code successor} 0: none was found. */
+    boolean begin(long requestId, int successor, long now) {
+        if (successor == self) {
+            answer(requestId, new AdminRequest.Outcome.Leads(successor, ballot.term()));
         } else if (successor == 0) {
             refuse(requestId, ErrorCode.TRANSFER_FAILED, "no other member is reachable");
-        } else if (!core.members().contains(successor)) {
+        } else if (!log.members.contains(successor)) {
             refuse(requestId, ErrorCode.NO_SUCH_NODE, "node " + successor + " is not a member of the group");
         } else if (pending != null) {
             refuse(requestId, ErrorCode.BUSY, "a transfer to node " + pending.successor() + " is in progress");
         } else {
-            long until = core.now() + core.timeout.nanos();
-            pending = new Pending(requestId, successor, core.term(), false, until);
-            sendTimeoutNowIfReady(leader);
+            long until = now + timeout.nanos();
+            pending = new Pending(requestId, successor, ballot.term(), false, until);
+            return true;
         }
+        return false;
     }
 
-    /** Asks the successor to start an election once it has the whole log; repeated with every heartbeat. */
-    void sendTimeoutNowIfReady(Leader leader) {
+    /** Asks the successor, which has the whole log, to start an election; repeated with every heartbeat. */
+    void sendTimeoutNow(long now) {
         Pending p = pending;
-        if (p != null && leader.hasWholeLog(p.successor())) {
+        if (p != null) {
             if (!p.requested()) {
                 // The election takes two round trips, however long it took to send the rest of the log.
-                long until = core.now() + core.timeout.nanos();
+                long until = now + timeout.nanos();
                 pending = new Pending(p.requestId(), p.successor(), p.term(), true, until);
             }
-            releasedTerm = core.term();
-            LogTail tail = core.log.tail();
-            core.out.send(p.successor(), new TimeoutNow(core.term(), tail.term(), tail.index()));
+            releasedTerm = ballot.term();
+            LogTail tail = log.tail();
+            out.send(p.successor(), new TimeoutNow(ballot.term(), tail.term(), tail.index()));
         }
     }
 
     /** At the end of every step: ends the transfer if it has succeeded or failed. */
-    void settle() {
+    void settle(boolean isLeader, int leader, long now) {
         Pending p = pending;
         if (p == null) {
             return;
         }
-        int leader = core.leader();
-        boolean leads = core.role() instanceof Leader && core.term() == p.term();
+        boolean leads = isLeader && ballot.term() == p.term();
         if (!leads && leader == p.successor()) {
-            end(new AdminRequest.Outcome.Leads(leader, core.term()));
+            end(new AdminRequest.Outcome.Leads(leader, ballot.term()));
         } else if (!leads && leader != 0) {
             fail("node " + leader + " was elected instead of node " + p.successor());
-        } else if (leads && core.now() >= p.until()) {
-            fail("node " + p.successor() + " did not take over within an election timeout; node " + core.self
+        } else if (leads && now >= p.until()) {
+            fail("node " + p.successor() + " did not take over within an election timeout; node " + self
                     + " continues to lead");
-        } else if (core.now() >= p.until() + core.timeout.nanos()) {
+        } else if (now >= p.until() + timeout.nanos()) {
             fail("node " + p.successor() + " was not elected, and there is no other leader yet");
         }
     }
 
     /** Without a connection to the successor, waiting would only delay proposals. */
     void unreachable(int node) {
-        if (successor() == node && core.role() instanceof Leader) {
+        if (successor() == node) {
             fail("node " + node + " cannot be reached");
         }
     }
@@ -118,6 +126,6 @@ final class LeadershipTransfer {
     }
 
     private void answer(long requestId, AdminRequest.Outcome outcome) {
-        core.out.add(new Effect.AdminDone(requestId, outcome));
+        out.add(new Effect.AdminDone(requestId, outcome));
     }
 }

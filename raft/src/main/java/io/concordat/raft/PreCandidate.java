@@ -8,17 +8,18 @@ import io.concordat.raft.RaftMessage.PreVoteReply;
 final class PreCandidate extends Campaign {
     private final long round;
 
-    PreCandidate(RaftCore core) {
+    PreCandidate(RaftCore core, long round) {
         super(core);
-        this.round = core.nextRound();
+        this.round = round;
     }
 
     @Override
-    public void enter() {
-        super.enter();
-        if (!granted(core.self)) {
+    Transition begin() {
+        Transition next = granted(core.self);
+        if (next == Transition.NONE) {
             askAll();
         }
+        return next;
     }
 
     @Override
@@ -27,8 +28,8 @@ final class PreCandidate extends Campaign {
     }
 
     @Override
-    RoleState won() {
-        return new Candidate(core, false);
+    Transition won() {
+        return Transition.ELECTION;
     }
 
     @Override
@@ -37,20 +38,16 @@ final class PreCandidate extends Campaign {
     }
 
     @Override
-    public void tick() {
-        if (core.mayCampaign()) {
-            super.tick();
-        } else {
-            core.become(new Follower(core));
-        }
+    public Transition tick() {
+        return core.mayCampaign() ? super.tick() : Transition.FOLLOW;
     }
 
     @Override
-    public void received(int sender, RaftMessage message) {
-        super.received(sender, message);
+    public Transition received(int sender, RaftMessage message) {
         // A reply to an earlier round says nothing about the present.
         if (message instanceof PreVoteReply reply && reply.granted() && reply.round() == round && core.mayCampaign()) {
-            granted(sender);
+            return granted(sender);
         }
+        return Transition.NONE;
     }
 }

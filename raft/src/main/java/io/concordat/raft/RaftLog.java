@@ -109,6 +109,19 @@ final class RaftLog {
         out.write(RecordOp.Put.of(entry));
     }
 
+    /** Whether a log that ends there is at least as complete as one that ends at {@code other} (paper §5.4.1). */
+    static boolean isUpToDate(long lastTerm, long lastIndex, LogTail other) {
+        return lastTerm != other.term() ? lastTerm > other.term() : lastIndex >= other.index();
+    }
+
+    static int bytes(List<LogEntry> entries) {
+        int size = 0;
+        for (LogEntry entry : entries) {
+            size += entry.size();
+        }
+        return size;
+    }
+
     /** Whether the log holds {@code previous}. An index outside the log is no match (figure 2, AppendEntries 2). */
     boolean matches(Position previous) {
         return terms.at(previous.index()) == previous.term();

@@ -8,9 +8,11 @@ import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
 import io.concordat.protocol.StepOutput;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Raft with pre-vote, check-quorum and ReadIndex (thesis §9.6, §6.2, §6.4). Each step takes one event, lets the current
@@ -19,7 +21,10 @@ import java.util.List;
 public final class RaftProtocol implements Protocol {
     private final StepOutput out;
     private final RaftCore core;
+    private final Roles roles;
+    private final PeerMessages fromPeers;
     private final SnapshotRequests snapshotRequests;
+    private final TreeMap<Integer, Long> incarnations = new TreeMap<>();
     private final long pauseNanos;
     private final Event.Visitor writable = new WhileWritable();
     private final LateAcknowledgements lateAcknowledgements = new LateAcknowledgements();
@@ -29,6 +34,8 @@ public final class RaftProtocol implements Protocol {
     public RaftProtocol(ProtocolStart start) {
         this.out = new StepOutput(List.of(), start.nextIoSeq());
         this.core = new RaftCore(start, out);
+        this.roles = new Roles(core);
+        this.fromPeers = new PeerMessages(core, roles);
         this.snapshotRequests = new SnapshotRequests(out::add);
         this.pauseNanos = core.config.electionNanos() / 2;
     }
@@ -41,14 +48,11 @@ public final class RaftProtocol implements Protocol {
         } else {
             notePause(now, event);
             event.accept(writable);
-            core.transfer.settle();
-            if (core.role() instanceof Leader leader) {
-                leader.announceIntake();
-            }
+            roles.settle();
             core.finishStep();
             lateAcknowledgements.committed(core.log.commit());
         }
-        out.announce(core.role().role(), core.term(), core.leader());
+        out.announce(roles.current().role(), core.term(), core.leader.node());
         long seq = out.flush(core.log.tail(), effects);
         if (seq != 0) {
             core.log.issued(seq, now);
@@ -58,7 +62,8 @@ public final class RaftProtocol implements Protocol {
     /** After a long pause, leases and timers are invalid. Must run before any event that waited meanwhile. */
     private void notePause(long now, Event event) {
         if (lastTick != Long.MIN_VALUE && now - lastTick > pauseNanos) {
-            core.paused(now - lastTick);
+            core.log.writes.paused(now - lastTick);
+            roles.current().paused(now - lastTick);
             lastTick = now;
         }
         if (event instanceof Event.Tick) {
@@ -79,16 +84,17 @@ public final class RaftProtocol implements Protocol {
     /** The write may or may not have happened: this incarnation makes no promise and uses no index any more. */
     private void fail(String reason) {
         failed = true;
-        core.stepDown();
+        core.leader.clear();
+        roles.change(Transition.FOLLOW);
         out.add(new Effect.Fatal(reason));
     }
 
     @Override
     public Protocol.Status status() {
         return new Protocol.Status(
-                core.role().role(),
+                roles.current().role(),
                 core.term(),
-                core.leader(),
+                core.leader.node(),
                 core.members().epoch(),
                 core.log.lastIndex(),
                 core.log.tail().hash(),
@@ -99,8 +105,8 @@ public final class RaftProtocol implements Protocol {
 
     @Override
     public int servingLeader() {
-        boolean serves = core.role() instanceof Leader leader ? leader.commits() : core.followsLeader();
-        return serves ? core.leader() : 0;
+        boolean serves = roles.current() instanceof Leader leader ? leader.commits() : core.followsLeader();
+        return serves ? core.leader.node() : 0;
     }
 
     @Override
@@ -120,7 +126,7 @@ public final class RaftProtocol implements Protocol {
 
     @Override
     public long idleNanos() {
-        return !failed && core.role().idle() ? core.config.idleNanos() : 0;
+        return !failed && roles.current().idle() ? core.config.idleNanos() : 0;
     }
 
     /** A lease lasts only while heartbeats of its own group are answered. */
@@ -131,13 +137,13 @@ public final class RaftProtocol implements Protocol {
                 && !core.isFull()
                 && log.commit() == log.lastIndex()
                 && core.applying.submitted() == log.lastIndex()
-                && core.role().quiescent();
-        return quiescent ? List.of(core.term(), (long) core.leader(), log.lastIndex()) : List.of();
+                && roles.current().quiescent();
+        return quiescent ? List.of(core.term(), (long) core.leader.node(), log.lastIndex()) : List.of();
     }
 
     @Override
     public void heardFrom(int node, long nanos) {
-        core.role().heardFrom(node, nanos);
+        roles.current().heardFrom(node, nanos);
     }
 
     @Override
@@ -152,29 +158,30 @@ public final class RaftProtocol implements Protocol {
 
     @Override
     public long proposableTime(long now) {
-        return core.role() instanceof Leader leader ? leader.proposableTime(now) : core.log.lastProposedNanos();
+        return roles.current() instanceof Leader leader ? leader.proposableTime(now) : core.log.lastProposedNanos();
     }
 
     /** What events mean until a write fails. */
     private final class WhileWritable implements Event.Visitor {
         @Override
         public void on(Event.Tick event) {
-            core.recovery.tick();
-            core.role().tick();
+            core.recovery.tick(core.now());
+            roles.change(roles.current().tick());
             core.log.cache.release(
-                    Math.min(core.applying.submitted(), core.role().neededAfter()));
+                    Math.min(core.applying.submitted(), roles.current().neededAfter()));
         }
 
         @Override
         public void on(Event.Received event) {
             if (event.message() instanceof RaftMessage message) {
-                core.received(event.sender(), message);
+                fromPeers.received(event.sender(), message);
             }
         }
 
         @Override
         public void on(Event.WriteDone event) {
             core.writeDone(event.ioSeq());
+            roles.change(roles.current().synced());
         }
 
         @Override
@@ -189,22 +196,29 @@ public final class RaftProtocol implements Protocol {
 
         @Override
         public void on(Event.LogRead event) {
-            core.logRead(event);
+            if (!core.applying.read(event.token(), event.entries())) {
+                roles.current().logRead(event);
+            }
         }
 
         @Override
         public void on(Event.PeerConnected event) {
-            core.connected(event);
+            Long before = incarnations.put(event.node(), event.incarnation());
+            roles.current().connected(event.node(), before != null && before != event.incarnation());
         }
 
         @Override
         public void on(Event.PeerUnreachable event) {
-            core.unreachable(event);
+            if (event.reset()) {
+                core.leader.reset(event.node());
+            }
+            roles.current().unreachable(event.node(), event.reset());
         }
 
         @Override
         public void on(Event.RollbackSuspected event) {
-            core.stateLost(event.reason());
+            core.recovery.begin(event.reason());
+            roles.change(Transition.FOLLOW);
         }
 
         @Override
@@ -214,7 +228,7 @@ public final class RaftProtocol implements Protocol {
 
         @Override
         public void on(Event.Proposed event) {
-            if (core.role() instanceof Leader leader) {
+            if (roles.current() instanceof Leader leader) {
                 leader.proposed(event);
             } else {
                 refuse(event);
@@ -223,9 +237,9 @@ public final class RaftProtocol implements Protocol {
 
         @Override
         public void on(Event.ReadRequested event) {
-            if (core.role() instanceof Leader leader) {
+            if (roles.current() instanceof Leader leader) {
                 leader.readRequested(event.readId());
-            } else if (core.role() instanceof Follower follower) {
+            } else if (roles.current() instanceof Follower follower) {
                 follower.readRequested(event.readId());
             } else {
                 refuse(event);
@@ -239,8 +253,8 @@ public final class RaftProtocol implements Protocol {
                     out.add(new Effect.TakeSnapshot());
                 }
             } else if (event.request() instanceof AdminRequest.TransferLeadership transfer
-                    && core.role() instanceof Leader leader) {
-                core.transfer.request(event.requestId(), transfer.node(), leader);
+                    && roles.current() instanceof Leader leader) {
+                leader.transferRequested(event.requestId(), transfer.node());
             } else {
                 refuse(event);
             }
@@ -248,18 +262,29 @@ public final class RaftProtocol implements Protocol {
 
         @Override
         public void on(Event.SnapshotReady event) {
-            core.snapshotReady(event.mark());
-            snapshotRequests.ready(event.mark().index());
+            SnapshotMark mark = event.mark();
+            if (mark.index() <= core.applying.submitted()) {
+                core.snapshots.taken(mark, roles.current().neededAfter());
+            } else if (roles.current() instanceof Follower follower) {
+                follower.fetched(mark);
+            } else {
+                core.snapshots.abandon(mark); // this replica may lead with its present log
+            }
+            snapshotRequests.ready(mark.index());
         }
 
         @Override
         public void on(Event.SnapshotInstalled event) {
-            core.snapshots.swapped(event.id());
+            if (core.snapshots.swapped(event.id()) && roles.current() instanceof Follower follower) {
+                follower.installed(event.id().position());
+            }
         }
 
         @Override
         public void on(Event.SnapshotFailed event) {
-            core.snapshots.failed(event.id());
+            if (core.snapshots.failed(event.id()) && roles.current() instanceof Follower follower) {
+                follower.declineSnapshot(event.id().position());
+            }
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,16 +21,20 @@ import org.jspecify.annotations.Nullable;
  * it: committed entries are never removed.
  */
 final class RaftSnapshots {
-    private final RaftCore core;
+    private final int self;
+    private final RaftLog log;
+    private final StepOutput out;
     private final LogStart.Retention retention;
     private @Nullable SnapshotMark fetching;
     private @Nullable SnapshotMark swapping;
     private long keptAfter = Long.MAX_VALUE;
 
-    RaftSnapshots(RaftCore core) {
-        this.core = core;
-        this.retention = new LogStart.Retention(core.config.trailingBytes());
-        SnapshotMark start = core.log.snapshot();
+    RaftSnapshots(int self, RaftLog log, RaftConfig config, StepOutput out) {
+        this.self = self;
+        this.log = log;
+        this.out = out;
+        this.retention = new LogStart.Retention(config.trailingBytes());
+        SnapshotMark start = log.snapshot();
         if (start != null) {
             retention.marked(start.id().position(), 0);
         }
@@ -39,9 +44,10 @@ final class RaftSnapshots {
         keptAfter = index;
     }
 
-    /** Compacts the log: a snapshot of the state that was executed here is durable. */
-    void taken(SnapshotMark mark) {
-        RaftLog log = core.log;
+    /**
+     * Compacts the log: a snapshot of the state that was executed here is durable. Other members may still ask for the entries after {@code neededAfter}.
+     */
+    void taken(SnapshotMark mark, long neededAfter) {
         SnapshotMark newest = log.snapshot();
         if (newest != null && mark.index() <= newest.index()) {
             return; // a later snapshot was installed while this one was written
@@ -52,10 +58,10 @@ final class RaftSnapshots {
                 mark.index(),
                 mark.id().term());
         retention.marked(mark, log.appendedBytes());
-        long needed = Math.min(keptAfter, core.role().neededAfter());
+        long needed = Math.min(keptAfter, neededAfter);
         LogTail boundary = retention.choose(log.boundary(), needed, log.appendedBytes());
         log.compact(boundary, mark);
-        core.out.add(new Effect.Compact(boundary.index()));
+        out.add(new Effect.Compact(boundary.index()));
     }
 
     /**
@@ -67,7 +73,7 @@ final class RaftSnapshots {
         boolean fetchesStore = fetching != null && fetching.id().leastStoreBytes() > 0;
         if (swapping == null && !fetchesStore && !isSame(fetching, mark.id())) {
             fetching = mark;
-            core.out.add(new Effect.InstallSnapshot(mark.id(), sources(leader, mark)));
+            out.add(new Effect.InstallSnapshot(mark.id(), sources(leader, mark)));
         }
     }
 
@@ -76,7 +82,7 @@ final class RaftSnapshots {
         List<Integer> sources = new ArrayList<>();
         sources.add(leader);
         for (Member member : mark.membership().members()) {
-            if (member.node() != core.self && member.node() != leader) {
+            if (member.node() != self && member.node() != leader) {
                 sources.add(member.node());
             }
         }
@@ -92,51 +98,57 @@ final class RaftSnapshots {
         return mark != null && mark.id().equals(id);
     }
 
-    /** A snapshot was fetched whose state this replica has not executed. */
-    void fetched(SnapshotMark mark) {
+    /** A follower has fetched a snapshot whose state it has not executed. Returns whether it has replaced the log. */
+    boolean install(SnapshotMark mark) {
         if (!isSame(fetching, mark.id())) {
-            return; // replaced by a later offer
+            return false; // replaced by a later offer
+        }
+        LogTail position = mark.id().position();
+        boolean held = log.terms.at(position.index()) == position.term();
+        if (held || position.index() <= log.commit()) {
+            abandon(mark); // the entries arrived after all
+            return false;
         }
         fetching = null;
-        LogTail position = mark.id().position();
-        boolean held = core.log.terms.at(position.index()) == position.term();
-        if (held || position.index() <= core.log.commit() || !(core.role() instanceof Follower)) {
-            core.out.add(new Effect.AbandonInstall(mark.id()));
-            return; // the entries arrived after all, or this replica may lead with its present log
-        }
-        long seq = core.log.restart(mark);
-        core.installed(mark);
-        retention.restarted(position, core.log.appendedBytes());
+        long seq = log.restart(mark);
+        retention.restarted(position, log.appendedBytes());
         swapping = mark;
-        core.out.add(new Effect.SwapState(mark, seq));
-        core.out.add(new Effect.Compact(position.index()));
+        out.add(new Effect.SwapState(mark, seq));
+        out.add(new Effect.Compact(position.index()));
+        return true;
     }
 
-    /** The state machine is at the snapshot: this replica may acknowledge it. */
-    void swapped(SnapshotId id) {
-        if (isSame(swapping, id)) {
-            swapping = null;
-            if (core.role() instanceof Follower follower) {
-                follower.installed(id.position());
-            }
-        }
-    }
-
-    void failed(SnapshotId id) {
-        if (isSame(fetching, id)) {
+    /** If {@code mark} is the snapshot in transfer, it is no longer wanted. */
+    void abandon(SnapshotMark mark) {
+        if (isSame(fetching, mark.id())) {
             fetching = null;
-            if (core.role() instanceof Follower follower) {
-                follower.declineSnapshot(id.position());
-            }
+            out.add(new Effect.AbandonInstall(mark.id()));
         }
+    }
+
+    /** The state machine is at the snapshot. Returns whether it is the one that has replaced the log. */
+    boolean swapped(SnapshotId id) {
+        boolean awaited = isSame(swapping, id);
+        if (awaited) {
+            swapping = null;
+        }
+        return awaited;
+    }
+
+    /** No member can supply the snapshot. Returns whether it is the one that is wanted. */
+    boolean failed(SnapshotId id) {
+        boolean awaited = isSame(fetching, id);
+        if (awaited) {
+            fetching = null;
+        }
+        return awaited;
     }
 
     /** At the end of every step: stops a transfer that is no longer needed, because the entries arrived. */
     void settle() {
         SnapshotMark wanted = fetching;
-        if (wanted != null && wanted.index() <= core.log.commit()) {
-            fetching = null;
-            core.out.add(new Effect.AbandonInstall(wanted.id()));
+        if (wanted != null && wanted.index() <= log.commit()) {
+            abandon(wanted);
         }
     }
 }

@@ -3,9 +3,12 @@ package io.concordat.raft;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Membership.Member;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.protocol.StepOutput;
 import io.concordat.raft.RaftMessage.StateReply;
 import io.concordat.raft.RaftMessage.StateRequest;
+import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.TreeMap;
 
 /**
@@ -25,7 +28,12 @@ final class StateLossRecovery {
         STATE_LOSS
     }
 
-    private final RaftCore core;
+    private final int self;
+    private final RandomSource random;
+    private final RaftLog log;
+    private final Ballot ballot;
+    private final long askEveryNanos;
+    private final StepOutput out;
     private final TreeMap<Integer, StateReply> replies = new TreeMap<>();
     private LossKind degree = LossKind.INTACT;
     private LogTail acknowledged = LogTail.EMPTY;
@@ -35,12 +43,17 @@ final class StateLossRecovery {
     private long goal = -1;
     private long goalTerm;
 
-    StateLossRecovery(RaftCore core, Recovery start) {
-        this.core = core;
-        if (start instanceof Recovery.ShortLog shortLog) {
+    StateLossRecovery(ProtocolStart start, RaftLog log, Ballot ballot, RaftConfig config, StepOutput out) {
+        this.self = start.self();
+        this.random = start.random();
+        this.log = log;
+        this.ballot = ballot;
+        this.askEveryNanos = config.electionNanos() / 2;
+        this.out = out;
+        if (start.recovery() instanceof Recovery.ShortLog shortLog) {
             degree = LossKind.SHORT_LOG;
             acknowledged = new LogTail(shortLog.term(), shortLog.index(), Hash.ZERO);
-        } else if (start instanceof Recovery.StateLoss loss) {
+        } else if (start.recovery() instanceof Recovery.StateLoss loss) {
             begin(loss.reason());
         }
     }
@@ -57,14 +70,20 @@ final class StateLossRecovery {
     /** Whether a candidate whose log ends there holds everything that this replica has acknowledged. */
     boolean mayVoteFor(long lastTerm, long lastIndex) {
         return degree == LossKind.INTACT
-                || (degree == LossKind.SHORT_LOG && Voter.isUpToDate(lastTerm, lastIndex, acknowledged));
+                || (degree == LossKind.SHORT_LOG && RaftLog.isUpToDate(lastTerm, lastIndex, acknowledged));
     }
 
-    /** The highest index that this replica may have acknowledged beyond its log; 0 if there is none. */
-    long knownAcknowledged() {
-        return degree == LossKind.SHORT_LOG ? acknowledged.index() : 0;
+    /** Whether the leader holds an acknowledgement of this replica that its log does not support: a state loss. */
+    boolean beginIfLacking(long acknowledgedIndex) {
+        long knownToLack = degree == LossKind.SHORT_LOG ? acknowledged.index() : 0;
+        if (stateLost() || acknowledgedIndex <= Math.max(log.lastIndex(), knownToLack)) {
+            return false;
+        }
+        begin("entry " + acknowledgedIndex + " was acknowledged, the log ends at " + log.lastIndex());
+        return true;
     }
 
+    /** There is proof that this replica's disk lost something that it had promised. */
     void begin(String why) {
         degree = LossKind.STATE_LOSS;
         reason = why;
@@ -93,48 +112,47 @@ final class StateLossRecovery {
     }
 
     private int others() {
-        return core.members().members().size() - (core.members().contains(core.self) ? 1 : 0);
+        return log.members.members().size() - (log.members.contains(self) ? 1 : 0);
     }
 
-    void tick() {
-        if (degree != LossKind.STATE_LOSS || (goal >= 0 && goalTerm == core.term())) {
+    void tick(long now) {
+        if (degree != LossKind.STATE_LOSS || (goal >= 0 && goalTerm == ballot.term())) {
             return;
         }
         if (goal >= 0) {
             newRound(); // a new leader may have a shorter log than the one that answered
         }
-        if (core.now() < askAt) {
+        if (now < askAt) {
             return;
         }
-        askAt = core.now() + core.config.electionNanos() / 2;
+        askAt = now + askEveryNanos;
         if (nonce == 0) {
-            nonce = core.random.nextLong() | 1;
+            nonce = random.nextLong() | 1;
         }
-        for (Member member : core.members().members()) {
-            if (member.node() != core.self && !replies.containsKey(member.node())) {
-                core.out.send(member.node(), new StateRequest(core.term(), nonce));
+        for (Member member : log.members.members()) {
+            if (member.node() != self && !replies.containsKey(member.node())) {
+                out.send(member.node(), new StateRequest(ballot.term(), nonce));
             }
         }
     }
 
-    void received(int sender, StateReply reply) {
-        boolean other = core.members().contains(sender) && sender != core.self;
+    /** Returns the term that this replica must have now: the highest of all members, once they have answered. */
+    long received(int sender, StateReply reply) {
+        boolean other = log.members.contains(sender) && sender != self;
         if (degree != LossKind.STATE_LOSS || goal >= 0 || !other || reply.nonce() != nonce || reply.stateLost()) {
-            return;
+            return ballot.term();
         }
         replies.put(sender, reply);
         if (replies.size() < others()) {
-            return;
+            return ballot.term();
         }
         long highest = 0;
         for (StateReply each : replies.values()) {
             highest = Math.max(highest, each.term());
         }
-        if (highest > core.term()) {
-            core.adopt(highest);
-        }
+        long term = Math.max(highest, ballot.term());
         for (StateReply each : replies.values()) {
-            if (each.leads() && each.term() == core.term()) {
+            if (each.leads() && each.term() == term) {
                 goal = each.index();
                 goalTerm = each.term();
             }
@@ -142,6 +160,7 @@ final class StateLossRecovery {
         if (goal < 0) {
             newRound();
         }
+        return term;
     }
 
     /**
@@ -150,13 +169,13 @@ final class StateLossRecovery {
      */
     boolean refilled(long matched) {
         if (degree == LossKind.SHORT_LOG) {
-            LogTail tail = core.log.tail();
-            if (tail.atLeast(acknowledged.term(), acknowledged.index()) && core.log.durable() >= tail.index()) {
+            LogTail tail = log.tail();
+            if (tail.atLeast(acknowledged.term(), acknowledged.index()) && log.durable() >= tail.index()) {
                 degree = LossKind.INTACT;
             }
             return false;
         }
-        if (degree == LossKind.STATE_LOSS && goal >= 0 && goalTerm == core.term() && matched >= goal) {
+        if (degree == LossKind.STATE_LOSS && goal >= 0 && goalTerm == ballot.term() && matched >= goal) {
             degree = LossKind.INTACT;
             newRound();
             return true;

@@ -1,66 +1,60 @@
 package io.concordat.raft;
 
-import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.raft.RaftMessage.PreVote;
-import io.concordat.raft.RaftMessage.PreVoteReply;
 import io.concordat.raft.RaftMessage.RequestVote;
-import io.concordat.raft.RaftMessage.VoteReply;
 
 /**
  * Decides who gets this replica's vote. The candidate need not be in this replica's configuration: that may be the
  * older one, and a refusal could leave the group without a leader.
  */
 final class Voter {
-    private final RaftCore core;
+    private final Ballot ballot;
+    private final RaftLog log;
+    private final KnownLeader leader;
+    private final StateLossRecovery recovery;
 
-    Voter(RaftCore core) {
-        this.core = core;
+    Voter(Ballot ballot, RaftLog log, KnownLeader leader, StateLossRecovery recovery) {
+        this.ballot = ballot;
+        this.log = log;
+        this.leader = leader;
+        this.recovery = recovery;
     }
 
-    /** Changes neither term nor vote nor timer. */
-    void preVote(int sender, PreVote request) {
-        if (core.recovery.stateLost()) {
-            return;
-        }
-        boolean granted = request.term() >= core.term()
-                && !core.leaderAlive()
-                && !core.boundByLease()
+    /** A replica that has lost its promises takes no part in elections. */
+    boolean answers() {
+        return !recovery.stateLost();
+    }
+
+    boolean wouldVote(PreVote request, long now) {
+        return request.term() >= ballot.term()
+                && !leader.alive(now)
+                && !leader.leaseBinds(now)
                 && holdsOurLog(request.lastTerm(), request.index());
-        core.out.send(sender, new PreVoteReply(core.term(), request.round(), granted));
     }
 
-    void requestVote(int sender, RequestVote request) {
-        if (core.recovery.stateLost()) {
-            return;
+    /** Whether the request gets no answer, and not even its term is adopted (thesis §4.2.3). */
+    boolean ignores(RequestVote request, long now) {
+        if (request.transfer()) {
+            return false; // the leader has released its voters, from its lease too
         }
-        if (request.term() >= core.term() && core.boundByLease() && !request.transfer()) {
-            return; // a leader's lease may rely on this replica, and only that leader can release it
-        }
-        if (request.term() > core.term()) {
-            if (core.leaderAlive() && !request.transfer()) {
-                return; // a leader is at work: not even the term is adopted (thesis §4.2.3)
-            }
-            core.adopt(request.term());
-        }
-        boolean free = core.ballot.vote() == 0 || core.ballot.vote() == sender;
-        boolean granted = request.term() == core.term()
+        return (request.term() >= ballot.term() && leader.leaseBinds(now))
+                || (request.term() > ballot.term() && leader.alive(now));
+    }
+
+    /** Returns whether {@code candidate} gets the vote of the present term. */
+    boolean vote(int candidate, RequestVote request) {
+        boolean free = ballot.vote() == 0 || ballot.vote() == candidate;
+        boolean granted = request.term() == ballot.term()
                 && free
-                && core.leader() == 0
+                && leader.node() == 0
                 && holdsOurLog(request.lastTerm(), request.index());
         if (granted) {
-            core.ballot.grant(sender);
-            core.become(new Follower(core)); // restarts the election timer: for a granted vote, never a refused one
+            ballot.grant(candidate);
         }
-        VoteReply reply = new VoteReply(core.term(), sender, granted);
-        core.out.sendAfterSync(sender, reply, core.ballot.seq());
+        return granted;
     }
 
     private boolean holdsOurLog(long lastTerm, long lastIndex) {
-        return isUpToDate(lastTerm, lastIndex, core.log.tail()) && core.recovery.mayVoteFor(lastTerm, lastIndex);
-    }
-
-    /** Whether a log that ends there is at least as complete as one that ends at {@code other} (paper §5.4.1). */
-    static boolean isUpToDate(long lastTerm, long lastIndex, LogTail other) {
-        return lastTerm != other.term() ? lastTerm > other.term() : lastIndex >= other.index();
+        return RaftLog.isUpToDate(lastTerm, lastIndex, log.tail()) && recovery.mayVoteFor(lastTerm, lastIndex);
     }
 }

@@ -19,9 +19,10 @@
  *       io.concordat.engine.internal.replica}. {@code Leader.append} puts it into the log.
  *   <li>A vote becomes durable in {@code Ballot}: {@code VoteReply} leaves only after that write is done.
  *   <li>An entry becomes committed in {@code Leader.advanceCommit}, by the rule of {@code CommitRule}.
- *   <li>A leader steps down in {@code Leader.tick} (no quorum, or its disk stalls) and {@code RaftCore.adopt} (a later
+ *   <li>A leader steps down in {@code Leader.tick} (no quorum, or its disk stalls) and {@code Roles.adopt} (a later
  *       term).
- *   <li>{@code RoleState} has the table of all roles and transitions.
+ *   <li>{@code Roles} has the table of all transitions and makes them; a role only returns the one that it asks for.
+ *   <li>{@code PeerMessages} applies the rules of all roles to a message, and {@code RaftCore} holds their shared state.
  * </ul>
  */
 @NullMarked

@@ -1,6 +1,7 @@
 package io.concordat.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -10,29 +11,32 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.StepOutput;
+import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The table in {@link RoleState}'s comment, and determinism. */
+/** The table in the comment of {@link Roles}, and determinism. */
 class RoleTransitionsTest {
     @Test
     void theLegalTransitionsAreExactlyThese() {
-        Map<String, RoleState> roles = new LinkedHashMap<>();
-        RaftCore core = new RaftCore(start(), new StepOutput(List.of(), 1));
-        roles.put("Follower", new Follower(core));
-        roles.put("PreCandidate", new PreCandidate(core));
-        roles.put("Candidate", new Candidate(core, false));
-        roles.put("Leader", new Leader(core));
         List<String> legal = new ArrayList<>();
-        roles.forEach((from, a) -> roles.forEach((to, b) -> {
-            if (a.mayBecome(b)) {
-                legal.add(from + "->" + to);
+        List<Transition> toLeader = List.of(Transition.PRE_VOTE, Transition.ELECTION, Transition.LEAD);
+        for (int steps = 0; steps <= toLeader.size(); steps++) {
+            for (Transition transition : EnumSet.complementOf(EnumSet.of(Transition.NONE))) {
+                Roles roles = new Roles(new RaftCore(start(), new StepOutput(List.of(), 1)));
+                toLeader.subList(0, steps).forEach(roles::change);
+                String from = roles.current().getClass().getSimpleName();
+                if (roles.allows(transition)) {
+                    roles.change(transition);
+                    legal.add(from + "->" + roles.current().getClass().getSimpleName());
+                } else {
+                    assertThatThrownBy(() -> roles.change(transition)).isInstanceOf(Invariant.Violation.class);
+                }
             }
-        }));
+        }
         assertThat(legal)
                 .containsExactlyInAnyOrder(
                         "Follower->Follower",

@@ -1,0 +1,133 @@
+package io.concordat.raft;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Hash;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.SnapshotMark;
+import io.concordat.protocol.StepOutput;
+import io.concordat.raft.RaftMessage.AppendEntries;
+import io.concordat.raft.RaftMessage.InstallSnapshot;
+import io.concordat.raft.RaftMessage.Position;
+import io.concordat.runtime.Invariant;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Sends a follower what it lacks: from memory before the leader's own write is done, or from disk. */
+final class Replication {
+    private final long term;
+    private final RaftLog log;
+    private final RaftConfig config;
+    private final StepOutput out;
+    private final LongSupplier readTokens;
+
+    Replication(long term, RaftLog log, RaftConfig config, StepOutput out, LongSupplier readTokens) {
+        this.term = term;
+        this.log = log;
+        this.config = config;
+        this.out = out;
+        this.readTokens = readTokens;
+    }
+
+    /** Sends as much as the follower's window admits. */
+    void replicate(int node, FollowerProgress progress, long now) {
+        int full = config.appendBytes();
+        while (!progress.awaitsRead()) {
+            if (progress.next() <= log.boundary().index()) {
+                offer(node, progress, now);
+                return;
+            }
+            Hash before = log.knownHash(progress.next() - 1);
+            List<LogEntry> entries = before == null ? null : log.cache.range(progress.next(), log.lastIndex(), full);
+            if (before == null || entries == null) {
+                if (progress.admits(full, full)) {
+                    readFor(progress);
+                }
+                return;
+            }
+            if (!progress.admits(RaftLog.bytes(entries), full / 2)) {
+                return;
+            }
+            send(node, progress, before, entries, now);
+        }
+    }
+
+    /**
+     * Offers a snapshot, because the log no longer holds what the follower lacks; again while there is no answer.
+     */
+    private void offer(int node, FollowerProgress progress, long now) {
+        if (progress.awaitsProbeAnswer()) {
+            return;
+        }
+        SnapshotMark before = progress.offered();
+        boolean continues = before != null && before.index() >= log.boundary().index();
+        SnapshotMark mark = continues ? before : log.snapshot();
+        if (mark == null) {
+            throw new Invariant.Violation("the log begins after " + log.boundary() + " without a snapshot");
+        }
+        progress.offering(mark, now);
+        out.send(node, new InstallSnapshot(term, mark, progress.session(), progress.acknowledged()));
+    }
+
+    /** Asks whether what was sent has arrived: without entries, so that a slow link is not made slower. */
+    void askAgain(int node, FollowerProgress progress, long now) {
+        Position question = progress.askAgain(log.boundary().index(), now);
+        if (question != null) {
+            append(node, progress, question, List.of());
+        }
+    }
+
+    /** Also reads the entry before the next one, because its hash is where the chain begins. */
+    private void readFor(FollowerProgress progress) {
+        long from = Math.max(log.boundary().index() + 1, progress.next() - 1);
+        long to = Math.max(from, log.durable());
+        long token = readTokens.getAsLong();
+        progress.reading(token);
+        out.add(new Effect.ReadLog(token, from, to, config.readBytes()));
+    }
+
+    /** Sends what was read if the follower still lacks it; otherwise the next tick continues. */
+    void read(int node, FollowerProgress progress, Event.LogRead read, long now) {
+        if (!progress.readDone(read.token())) {
+            return;
+        }
+        long from = Math.max(log.boundary().index() + 1, progress.next() - 1);
+        List<LogEntry> found = read.entries();
+        if (!log.confirms(found, from)) {
+            return;
+        }
+        int limit = config.appendBytes();
+        boolean withPrevious = from < progress.next();
+        Hash before = withPrevious ? found.get(0).hash() : log.boundary().hash();
+        List<LogEntry> entries = upTo(found, withPrevious ? 1 : 0, limit);
+        if (entries.isEmpty()) {
+            entries = log.cache.range(progress.next(), log.lastIndex(), limit);
+        }
+        if (entries != null && progress.admits(RaftLog.bytes(entries), 0)) {
+            send(node, progress, before, entries, now);
+            replicate(node, progress, now);
+        }
+    }
+
+    private static List<LogEntry> upTo(List<LogEntry> found, int from, int limit) {
+        int to = from;
+        long size = 0;
+        while (to < found.size() && (to == from || size + found.get(to).size() <= limit)) {
+            size += found.get(to).size();
+            to++;
+        }
+        return List.copyOf(found.subList(from, to));
+    }
+
+    private void send(int node, FollowerProgress progress, Hash before, List<LogEntry> entries, long now) {
+        long previous = progress.next() - 1;
+        Position position = new Position(previous, log.terms.at(previous), before);
+        append(node, progress, position, entries);
+        progress.sent(position, entries, now);
+    }
+
+    private void append(int node, FollowerProgress progress, Position previous, List<LogEntry> entries) {
+        long commit = log.commit();
+        out.send(node, new AppendEntries(term, previous, entries, commit, progress.session(), progress.acknowledged()));
+    }
+}
