@@ -3,6 +3,7 @@ package io.concordat.raft;
 import io.concordat.batch.LogEntry;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.raft.RaftMessage.Position;
+import io.concordat.raft.RaftMessage.Verdict;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -11,9 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that a leader keeps for one follower; {@link Replication} sends accordingly.
  *
- * <p>Probing: the leader looks for the last matching entry, one message at a time. Replicating: entries are sent ahead
- * of their acknowledgements, up to a window in bytes. While the next entry is no longer in the leader's log, a snapshot
- * is offered like a probe. {@code next > match} always; within a session, the match never falls.
+ * <pre>
+ *   PROBE_DUE        → PROBE_SENT         a probe is sent
+ *   any              → REPLICATING        the follower acknowledges a position
+ *   any              → SNAPSHOT_OFFERED   the next entry is no longer in the leader's log
+ *   any              → PROBE_DUE          a refusal, or a new connection
+ *   PROBE_SENT       → PROBE_DUE          the answer is overdue, and the log no longer holds the probed position
+ *   SNAPSHOT_OFFERED → PROBE_DUE          the answer is overdue, so the offer is repeated
+ * </pre>
  *
  * <p>An answer may take longer than any timeout, so a slow follower is not treated as failed. Overdue entries are not
  * sent again: the leader asks, with a message without entries, whether they have arrived. Only a refusal or a new
@@ -25,36 +31,62 @@ final class FollowerProgress {
      */
     private static final int MAX_MESSAGES = 8;
 
+    /** What the leader may send, and what it waits for. */
+    enum State {
+        /** The last matching entry is unknown, and nothing is in flight. One message may ask for {@code next - 1}. */
+        PROBE_DUE,
+        /** That message is in flight. {@code next} stays, and no entry is sent, until the answer arrives. */
+        PROBE_SENT,
+        /** The follower needs a snapshot first. No entry is sent until it answers. */
+        SNAPSHOT_OFFERED,
+        /**
+         * The logs match. Entries are sent ahead of their acknowledgements, up to a window in bytes, and {@code next}
+         * follows them. Only in this state does the window hold anything.
+         */
+        REPLICATING
+    }
+
     private record InFlight(long last, int bytes) {}
 
-    /** False after a connection was lost. */
-    boolean connected = true;
-    /** Whether the follower reported a full disk. */
-    boolean full;
-    /** One that recovers from a state loss answers no heartbeats, and still needs the log. */
-    boolean mayRecover;
+    private State state = State.PROBE_DUE;
+    /** The next entry to send; always above {@code match}. */
+    private long next;
+    /** The last entry that counts towards a commit. It falls only when the follower restarts or loses its log. */
+    private long match;
+    /** The last entry that has arrived: {@code match}, or more while the follower recovers from a state loss. */
+    private long held;
+    /** The highest {@code match} of this term. It never falls. */
+    private long acknowledged;
+    /** Counts the connections. Replies of an earlier session are void. */
+    private long session = 1;
 
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
     private final int windowBytes;
-    private long next;
-    private long match;
-    private long held;
-    private long acknowledged;
-    private @Nullable SnapshotMark offered;
-    private long session = 1;
     private long bytesInFlight;
-    private boolean probing = true;
-    private boolean probeSent;
+    /** Where the logs match if all that was sent has arrived; null while a snapshot is offered. */
     private @Nullable Position reached;
+
     private long waitingSince;
+    /** Outlasts {@code SNAPSHOT_OFFERED}, because the transfer may continue; null while replicating. */
+    private @Nullable SnapshotMark offered;
+    /** The read from disk that will supply the next entries; 0 for none. */
+    private long readToken;
+
+    // What was last seen of the follower. These facts are independent of the state and of each other.
     private long lastContact;
     private boolean excused;
-    private long readToken;
+    private boolean connected = true;
+    private boolean full;
+    private boolean mayRecover;
 
     FollowerProgress(long next, int windowBytes, long now) {
         this.next = next;
         this.windowBytes = windowBytes;
         this.lastContact = now;
+    }
+
+    State state() {
+        return state;
     }
 
     long next() {
@@ -82,6 +114,34 @@ final class FollowerProgress {
         return lastContact;
     }
 
+    boolean isConnected() {
+        return connected;
+    }
+
+    void disconnected() {
+        connected = false;
+    }
+
+    /** Whether the follower reported a full disk. */
+    boolean isFull() {
+        return full;
+    }
+
+    /** A follower that recovers from a state loss answers no heartbeats, and still needs the log. */
+    boolean mayBeRecovering() {
+        return connected && mayRecover;
+    }
+
+    void answeredHeartbeat(boolean diskFull, long now) {
+        contacted(now);
+        mayRecover = false;
+        full = diskFull;
+    }
+
+    void answeredEntries(Verdict verdict) {
+        mayRecover = verdict != Verdict.ACCEPTED;
+    }
+
     void contacted(long now) {
         lastContact = now;
         excused = false;
@@ -100,8 +160,8 @@ final class FollowerProgress {
 
     /** Whether another message may be sent; {@code unsent} bytes wait, and {@code filled} bytes fill a message. */
     boolean admits(long unsent, long filled) {
-        if (probing) {
-            return !probeSent;
+        if (state != State.REPLICATING) {
+            return state == State.PROBE_DUE;
         }
         if (unsent == 0) {
             return false;
@@ -114,8 +174,8 @@ final class FollowerProgress {
     }
 
     void sent(Position previous, List<LogEntry> entries, long now) {
-        if (probing) {
-            probeSent = true;
+        if (state != State.REPLICATING) {
+            state = State.PROBE_SENT;
             reached = previous;
             waitingSince = now;
             return;
@@ -144,9 +204,8 @@ final class FollowerProgress {
             bytesInFlight -= inFlight.removeFirst().bytes();
             waitingSince = now;
         }
-        if (probing) {
-            probing = false;
-            probeSent = false;
+        if (state != State.REPLICATING) {
+            state = State.REPLICATING;
             next = index + 1;
         }
         next = Math.max(next, Math.max(index, match) + 1);
@@ -155,7 +214,7 @@ final class FollowerProgress {
 
     /** The logs differ at {@code refused}; {@code candidate} is the last position where they may agree. */
     void refused(long refused, long candidate) {
-        if (probing ? refused != next - 1 : refused <= match) {
+        if (state == State.REPLICATING ? refused <= match : refused != next - 1) {
             return; // answers an older message
         }
         if (refused <= match) {
@@ -167,7 +226,7 @@ final class FollowerProgress {
 
     /** Whether something in flight has had no answer for {@code timeout} nanoseconds. */
     boolean overdue(long now, long timeout) {
-        return (probeSent || !inFlight.isEmpty()) && now - waitingSince >= timeout;
+        return (awaitsProbeAnswer() || !inFlight.isEmpty()) && now - waitingSince >= timeout;
     }
 
     /**
@@ -178,7 +237,9 @@ final class FollowerProgress {
     Position askAgain(long boundary, long now) {
         waitingSince = now;
         if (reached == null || reached.index() < boundary) {
-            probeSent = false;
+            if (awaitsProbeAnswer()) {
+                state = State.PROBE_DUE;
+            }
             return null;
         }
         return reached;
@@ -186,12 +247,14 @@ final class FollowerProgress {
 
     /** A new connection: nothing is in flight, the match is searched again, and older replies are void. */
     void reconnected() {
+        connected = true;
         session++;
-        probe(probing ? next : held + 1);
+        probe(state == State.REPLICATING ? held + 1 : next);
     }
 
     /** A new incarnation of the follower must report what it holds. What it acknowledged stays acknowledged. */
     void restarted(long nextIndex) {
+        connected = true;
         session++;
         match = 0;
         held = 0;
@@ -203,13 +266,14 @@ final class FollowerProgress {
      * may name the same snapshot, so that a transfer in progress is not wasted.
      */
     void offering(SnapshotMark mark, long now) {
-        if (!probing) {
+        if (state == State.REPLICATING) {
             probe(held + 1);
         }
+        state = State.SNAPSHOT_OFFERED;
         offered = mark;
         reached = null;
-        probeSent = true;
         waitingSince = now;
+        check();
     }
 
     /** The follower cannot get the snapshot at {@code index}: after a pause, the leader offers another one. */
@@ -235,7 +299,7 @@ final class FollowerProgress {
 
     /** Whether a probe or an offer is unanswered, so that nothing else may be sent. */
     boolean awaitsProbeAnswer() {
-        return probeSent;
+        return state == State.PROBE_SENT || state == State.SNAPSHOT_OFFERED;
     }
 
     /** Whether the next entries are being read from disk. */
@@ -258,8 +322,7 @@ final class FollowerProgress {
 
     private void probe(long from) {
         next = from;
-        probing = true;
-        probeSent = false;
+        state = State.PROBE_DUE;
         inFlight.clear();
         bytesInFlight = 0;
         readToken = 0;
@@ -268,5 +331,11 @@ final class FollowerProgress {
 
     private void check() {
         Invariant.check(next > match, "next %d must exceed match %d", next, match);
+        Invariant.check(match <= held, "match %d, although only %d has arrived", match, held);
+        if (state == State.REPLICATING) {
+            Invariant.check(offered == null, "a snapshot is offered while entries are replicated");
+        } else {
+            Invariant.check(inFlight.isEmpty(), "entries are in flight before the match is known");
+        }
     }
 }

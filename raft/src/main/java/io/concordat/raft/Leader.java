@@ -123,7 +123,7 @@ final class Leader implements RoleState {
     private boolean lacksSpace() {
         int haveSpace = voters.size();
         for (FollowerProgress progress : followers.values()) {
-            haveSpace -= progress.full ? 1 : 0;
+            haveSpace -= progress.isFull() ? 1 : 0;
         }
         return core.isFull() || haveSpace < FaultModel.CRASH.quorum(voters.size());
     }
@@ -133,7 +133,7 @@ final class Leader implements RoleState {
         if (core.isFull() && core.now() >= yieldAt && !transfer.inProgress()) {
             int successor = bestSuccessor();
             FollowerProgress progress = followers.get(successor);
-            if (progress != null && !progress.full) {
+            if (progress != null && !progress.isFull()) {
                 yieldAt = core.now() + 2 * core.timeout.nanos();
                 transferRequested(0, successor);
             }
@@ -162,8 +162,8 @@ final class Leader implements RoleState {
         for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
             FollowerProgress progress = follower.getValue();
             // Room counts for more than a few entries: without it, the successor cannot accept proposals.
-            long value = progress.match() + (progress.full ? 0 : RaftMessage.MAX_TERM);
-            if (progress.connected && inContact(progress, 1) && value > most) {
+            long value = progress.match() + (progress.isFull() ? 0 : RaftMessage.MAX_TERM);
+            if (progress.isConnected() && inContact(progress, 1) && value > most) {
                 best = follower.getKey();
                 most = value;
             }
@@ -213,8 +213,8 @@ final class Leader implements RoleState {
     @Override
     public boolean quiescent() {
         return followers.values().stream()
-                .filter(progress -> progress.connected && inContact(progress, 1))
-                .allMatch(progress -> progress.match() == core.log.lastIndex() && !progress.full);
+                .filter(progress -> progress.isConnected() && inContact(progress, 1))
+                .allMatch(progress -> progress.match() == core.log.lastIndex() && !progress.isFull());
     }
 
     @Override
@@ -277,9 +277,7 @@ final class Leader implements RoleState {
         } else if (progress != null && message instanceof AppendReply reply && reply.session() == progress.session()) {
             replied(sender, progress, reply);
         } else if (progress != null && message instanceof HeartbeatReply reply) {
-            progress.contacted(core.now());
-            progress.mayRecover = false;
-            progress.full = reply.full();
+            progress.answeredHeartbeat(reply.full(), core.now());
             reads.confirm(sender, reply.round());
             serveReads();
         } else if (progress != null && message instanceof ReadIndex question) {
@@ -290,7 +288,7 @@ final class Leader implements RoleState {
 
     private void replied(int sender, FollowerProgress progress, AppendReply reply) {
         RaftLog log = core.log;
-        progress.mayRecover = reply.verdict() != Verdict.ACCEPTED;
+        progress.answeredEntries(reply.verdict());
         if (reply.verdict() == Verdict.REFUSED) {
             progress.contacted(core.now());
             if (progress.declined(reply.index(), core.now())) {
@@ -325,7 +323,7 @@ final class Leader implements RoleState {
     @Override
     public long neededAfter() {
         return followers.values().stream()
-                .filter(progress -> inContact(progress, CONTACT) || (progress.connected && progress.mayRecover))
+                .filter(progress -> inContact(progress, CONTACT) || progress.mayBeRecovering())
                 .mapToLong(FollowerProgress::needsAfter)
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -433,7 +431,6 @@ final class Leader implements RoleState {
         if (progress == null) {
             return;
         }
-        progress.connected = true;
         if (restarted) {
             progress.restarted(core.log.lastIndex() + 1);
         } else {
@@ -447,7 +444,7 @@ final class Leader implements RoleState {
         transfer.unreachable(node);
         FollowerProgress progress = followers.get(node);
         if (progress != null) {
-            progress.connected = false;
+            progress.disconnected();
         }
     }
 

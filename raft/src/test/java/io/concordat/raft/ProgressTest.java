@@ -3,6 +3,7 @@ package io.concordat.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.raft.FollowerProgress.State;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,21 @@ class ProgressTest {
         sent(p, List.of(), 0);
         p.arrived(1, true, 0);
         return p;
+    }
+
+    @Test
+    void aFollowerIsProbedUntilItAcknowledgesAndAgainAfterARefusal() {
+        FollowerProgress p = new FollowerProgress(2, 1_000, 0);
+        assertThat(p.state()).isEqualTo(State.PROBE_DUE);
+        sent(p, List.of(), 0);
+        assertThat(p.state()).isEqualTo(State.PROBE_SENT);
+        assertThat(p.admits(30, 30)).isFalse();
+        p.arrived(1, true, 1);
+        sent(p, entries(2, 4), 1);
+        assertThat(p.askAgain(5, 7)).isNull();
+        assertThat(p.state()).as("a late answer changes no state").isEqualTo(State.REPLICATING);
+        p.refused(3, 1);
+        assertThat(p.state()).isEqualTo(State.PROBE_DUE);
     }
 
     @Test
