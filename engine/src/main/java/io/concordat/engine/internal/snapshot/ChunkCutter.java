@@ -14,7 +14,7 @@ import java.util.Arrays;
  * serves all: to grow a new one for each chunk took three times its size, most of it too large for a young
  * generation. Not thread-safe.
  */
-final class ChunkCutter extends OutputStream {
+public final class ChunkCutter extends OutputStream {
     private final Sink sink;
     private int section;
     private byte[] buffer = new byte[8 << 10];
@@ -30,13 +30,13 @@ final class ChunkCutter extends OutputStream {
     }
 
     /** What is written from here on, until it is closed, belongs to {@code section}. */
-    ChunkCutter section(int next) {
+    public ChunkCutter section(int next) {
         section = next;
         return this;
     }
 
     /** A 32-bit length, then the bytes. */
-    void sized(Bytes bytes) throws IOException {
+    public void sized(Bytes bytes) throws IOException {
         write(new ByteWriter(4).u32(bytes.length()).toBytes().toArray());
         write(bytes.backingArray(), bytes.backingOffset(), bytes.length());
     }

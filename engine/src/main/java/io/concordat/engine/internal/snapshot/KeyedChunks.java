@@ -1,12 +1,13 @@
 package io.concordat.engine.internal.snapshot;
 
-import io.concordat.engine.internal.state.BucketState;
+import io.concordat.engine.internal.legacy.BucketChunks;
+import io.concordat.engine.internal.legacy.BucketState;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.TreeState;
 import java.io.IOException;
 
 /** Writes keyed state piece by piece. Where chunks end depends on the state alone. Not thread-safe. */
-interface KeyedChunks {
+public interface KeyedChunks {
     /** May hash all that has changed. */
     static KeyedChunks of(FrozenState state, ChunkCutter cutter) {
         return state instanceof TreeState tree

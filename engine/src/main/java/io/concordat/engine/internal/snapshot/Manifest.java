@@ -9,9 +9,9 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.StoreRecord;
+import io.concordat.engine.internal.legacy.BucketDigests;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
-import io.concordat.engine.internal.state.BucketDigests;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public record Manifest(
             return sections();
         }
 
-        int sections() {
+        public int sections() {
             return BucketDigests.BUCKETS / perSection;
         }
 

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.state;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.legacy.BucketState;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import java.util.zip.CRC32C;
 
@@ -12,9 +13,9 @@ import java.util.zip.CRC32C;
  */
 public abstract class FrozenState implements View {
     /** What an entry is charged beside key and value. It decides which commands are refused, so it must not change. */
-    static final int ENTRY_OVERHEAD = 160;
+    public static final int ENTRY_OVERHEAD = 160;
 
-    FrozenState() {}
+    protected FrozenState() {}
 
     /** Hashes what no earlier root has hashed; may take long after many changes, so not for an event loop. */
     public abstract Hash root();
@@ -26,16 +27,16 @@ public abstract class FrozenState implements View {
     public abstract long heapBytes();
 
     /** The sum of the {@link #checksum checksums} of all entries. */
-    abstract int fingerprint();
+    public abstract int fingerprint();
 
     /** The same object when nothing changes. */
-    abstract FrozenState with(Bytes key, Bytes value);
+    public abstract FrozenState with(Bytes key, Bytes value);
 
     /** The same object when the key is absent. */
-    abstract FrozenState without(Bytes key);
+    public abstract FrozenState without(Bytes key);
 
     /** Members compare it, so it must not change. A CRC is linear: unmixed, swapped values could cancel out. */
-    static int checksum(Bytes key, Bytes value) {
+    public static int checksum(Bytes key, Bytes value) {
         CRC32C crc = new CRC32C();
         crc.update(key.backingArray(), key.backingOffset(), key.length());
         crc.update(value.backingArray(), value.backingOffset(), value.length());

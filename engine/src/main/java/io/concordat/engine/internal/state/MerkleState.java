@@ -4,6 +4,7 @@ import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.legacy.BucketState;
 import io.concordat.engine.internal.state.ScopedView.ScopedState;
 import java.util.ArrayList;
 import java.util.List;

@@ -79,17 +79,17 @@ public final class TreeState extends FrozenState {
     }
 
     @Override
-    int fingerprint() {
+    public int fingerprint() {
         return fingerprint;
     }
 
     @Override
-    TreeState with(Bytes key, Bytes value) {
+    public TreeState with(Bytes key, Bytes value) {
         return written(key, value);
     }
 
     @Override
-    TreeState without(Bytes key) {
+    public TreeState without(Bytes key) {
         return written(key, null);
     }
 

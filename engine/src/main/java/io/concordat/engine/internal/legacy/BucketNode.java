@@ -1,7 +1,8 @@
-package io.concordat.engine.internal.state;
+package io.concordat.engine.internal.legacy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.state.BucketDigests.Digest;
+import io.concordat.engine.internal.legacy.BucketDigests.Digest;
+import io.concordat.engine.internal.state.FrozenState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable but for the cached digest, which is a function of the content (benign race).
  */
-final class BucketNode {
+public final class BucketNode {
     final Bytes key;
     final Bytes value;
     final @Nullable BucketNode left;
@@ -55,7 +56,7 @@ final class BucketNode {
     }
 
     /** The same object when nothing changes, so that digests survive. */
-    static BucketNode put(@Nullable BucketNode at, Bytes key, Bytes value) {
+    public static BucketNode put(@Nullable BucketNode at, Bytes key, Bytes value) {
         if (at == null) {
             return new BucketNode(key.compact(), value.compact(), FrozenState.checksum(key, value), null, null);
         }
@@ -74,7 +75,7 @@ final class BucketNode {
     }
 
     /** The same object when the key is absent. */
-    static @Nullable BucketNode remove(@Nullable BucketNode at, Bytes key) {
+    public static @Nullable BucketNode remove(@Nullable BucketNode at, Bytes key) {
         if (at == null) {
             return null;
         }
@@ -133,7 +134,7 @@ final class BucketNode {
         return node == null ? 0 : node.bytes;
     }
 
-    static int height(@Nullable BucketNode node) {
+    public static int height(@Nullable BucketNode node) {
         return node == null ? 0 : node.height;
     }
 

@@ -1,13 +1,14 @@
-package io.concordat.engine.internal.snapshot;
+package io.concordat.engine.internal.legacy;
 
+import io.concordat.engine.internal.snapshot.ChunkCutter;
+import io.concordat.engine.internal.snapshot.KeyedChunks;
+import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
-import io.concordat.engine.internal.state.BucketDigests;
-import io.concordat.engine.internal.state.BucketState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** The keyed state of {@code concordat/snapshot/1}: sections of neighbouring buckets. */
-final class BucketChunks implements KeyedChunks {
+public final class BucketChunks implements KeyedChunks {
     /** How much a section holds on average, so that most fit one chunk. */
     private static final int SECTION_BYTES = Chunk.MAX / 2;
 
@@ -16,7 +17,7 @@ final class BucketChunks implements KeyedChunks {
     private final Manifest.Buckets summary;
     private int next;
 
-    BucketChunks(BucketState state, ChunkCutter cutter) {
+    public BucketChunks(BucketState state, ChunkCutter cutter) {
         this.state = state;
         this.cutter = cutter;
         long bytes = state.bytes();

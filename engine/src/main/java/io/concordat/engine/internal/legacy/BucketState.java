@@ -1,10 +1,11 @@
-package io.concordat.engine.internal.state;
+package io.concordat.engine.internal.legacy;
 
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.state.BucketDigests.StateDigest;
-import io.concordat.engine.internal.state.BucketNode.Page;
+import io.concordat.engine.internal.legacy.BucketDigests.StateDigest;
+import io.concordat.engine.internal.legacy.BucketNode.Page;
+import io.concordat.engine.internal.state.FrozenState;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * changed bucket is hashed whole, and a scan descends all of them.
  */
 public final class BucketState extends FrozenState {
-    static final BucketState EMPTY = new BucketState(
+    public static final BucketState EMPTY = new BucketState(
             Collections.nCopies(Page.WIDTH, new Page(new BucketNode[Page.WIDTH]))
                     .toArray(new Page[0]),
             0,
@@ -40,13 +41,13 @@ public final class BucketState extends FrozenState {
     }
 
     @Override
-    BucketState with(Bytes key, Bytes value) {
+    public BucketState with(Bytes key, Bytes value) {
         int bucket = StateDigest.bucket(key);
         return replaced(bucket, BucketNode.put(top(bucket), key, value));
     }
 
     @Override
-    BucketState without(Bytes key) {
+    public BucketState without(Bytes key) {
         int bucket = StateDigest.bucket(key);
         return replaced(bucket, BucketNode.remove(top(bucket), key));
     }
@@ -87,7 +88,7 @@ public final class BucketState extends FrozenState {
     }
 
     @Override
-    int fingerprint() {
+    public int fingerprint() {
         return fingerprint;
     }
 

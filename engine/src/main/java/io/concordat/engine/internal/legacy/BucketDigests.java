@@ -1,8 +1,8 @@
-package io.concordat.engine.internal.state;
+package io.concordat.engine.internal.legacy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.state.BucketNode.Page;
+import io.concordat.engine.internal.legacy.BucketNode.Page;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ public record BucketDigests(Bytes all) {
      * The Merkle root: SHA-256 over 32 pages of 32 buckets of ordered entries. Digests already known are reused, so
      * only what changed since the last root is hashed. Part of the format: a change here changes every state hash.
      */
-    static final class StateDigest {
+    public static final class StateDigest {
         private static final Bytes ROOT = Bytes.utf8("concordat/state/1\n");
         private static final byte PAGE_TAG = 1;
         private static final byte BUCKET_TAG = 2;
@@ -47,7 +47,7 @@ public record BucketDigests(Bytes all) {
         private long hashed;
 
         /** The bucket of a key, 0..1023: FNV-1a with a 64-bit finalizer, spelled out because it may never change. */
-        static int bucket(Bytes key) {
+        public static int bucket(Bytes key) {
             byte[] array = key.backingArray();
             int end = key.backingOffset() + key.length();
             long h = 0xcbf29ce484222325L;
