@@ -28,21 +28,20 @@ public final class EpochCodec implements Message.Codec {
         ByteReader body = new ByteReader(input.body());
         ByteReader payload = new ByteReader(input.payload());
         EpochMessage message =
-                switch (input.kind()) {
-                    case Known.KIND -> new Known(epoch(body), body.flag());
-                    case Epochs.KIND -> new Epochs(EpochUpdate.decode(payload));
-                    case Ended.KIND ->
+                switch (EpochMessageKind.numbered(input.kind())) {
+                    case KNOWN -> new Known(epoch(body), body.flag());
+                    case EPOCHS -> new Epochs(EpochUpdate.decode(payload));
+                    case ENDED ->
                         new Ended(
                                 epoch(body),
                                 body.raw(HandoverCertificate.SIGNATURE_LENGTH).compact());
-                    case FetchEntries.KIND -> new FetchEntries(input.index());
-                    case Entries.KIND -> entries(input, body, payload);
-                    case AskOffers.KIND -> new AskOffers();
-                    case Offers.KIND -> offers(body);
-                    case LaterOffer.KIND ->
+                    case FETCH_ENTRIES -> new FetchEntries(input.index());
+                    case ENTRIES -> entries(input, body, payload);
+                    case ASK_OFFERS -> new AskOffers();
+                    case OFFERS -> offers(body);
+                    case LATER_OFFER ->
                         new LaterOffer(
                                 epoch(body), SnapshotId.decode(body), payload.sized(LaterOffer.MOST_PROOF_BYTES));
-                    default -> throw new MalformedException("unknown kind " + input.kind());
                 };
         body.end();
         payload.end();

@@ -29,13 +29,18 @@ public sealed interface EpochMessage extends Message {
     }
 
     @Override
+    default int kind() {
+        return EpochMessageKind.of(this).number;
+    }
+
+    @Override
     default Lane lane() {
-        return Lane.CONTROL;
+        return EpochMessageKind.of(this).lane;
     }
 
     @Override
     default boolean signed() {
-        return false;
+        return EpochMessageKind.of(this).signed;
     }
 
     @Override
@@ -45,13 +50,6 @@ public sealed interface EpochMessage extends Message {
 
     /** The newest epoch of which the sender has the certificate; {@code complete}: also the configuration. */
     record Known(long epoch, boolean complete) implements EpochMessage {
-        static final int KIND = FIRST_KIND;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-
         @Override
         public Bytes body() {
             return new ByteWriter(9).u64(epoch).flag(complete).toBytes();
@@ -59,18 +57,6 @@ public sealed interface EpochMessage extends Message {
     }
 
     record Epochs(EpochUpdate update) implements EpochMessage {
-        static final int KIND = FIRST_KIND + 1;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-
-        @Override
-        public Lane lane() {
-            return Lane.REPLICATION;
-        }
-
         @Override
         public List<Bytes> payload() {
             return List.of(update.encode());
@@ -79,13 +65,6 @@ public sealed interface EpochMessage extends Message {
 
     /** The sender has executed and synced all of {@code epoch}, and has signed its {@link Handover}. */
     record Ended(long epoch, Bytes signature) implements EpochMessage {
-        static final int KIND = FIRST_KIND + 2;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-
         @Override
         public Bytes body() {
             return new ByteWriter(72).u64(epoch).raw(signature).toBytes();
@@ -93,14 +72,7 @@ public sealed interface EpochMessage extends Message {
     }
 
     /** Asks for the executed entries after {@code index}. A log that begins later is answered with {@link Offers}. */
-    record FetchEntries(long index) implements EpochMessage {
-        static final int KIND = FIRST_KIND + 3;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-    }
+    record FetchEntries(long index) implements EpochMessage {}
 
     /** An entry, and its commit certificate where the protocol has one; else that is empty. */
     record ProvedEntry(LogEntry entry, Bytes certificate) {}
@@ -112,23 +84,6 @@ public sealed interface EpochMessage extends Message {
      * @param index the last entry that the sender has executed
      */
     record Entries(long term, long index, int leader, List<ProvedEntry> entries) implements EpochMessage {
-        static final int KIND = FIRST_KIND + 4;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-
-        @Override
-        public Lane lane() {
-            return Lane.BULK;
-        }
-
-        @Override
-        public boolean signed() {
-            return true;
-        }
-
         /** The receiver checks the chain up to the last hash, so the signature covers all entries. */
         @Override
         public Bytes body() {
@@ -152,29 +107,11 @@ public sealed interface EpochMessage extends Message {
         }
     }
 
-    record AskOffers() implements EpochMessage {
-        static final int KIND = FIRST_KIND + 5;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-    }
+    record AskOffers() implements EpochMessage {}
 
     /** Snapshots that the sender can serve: the base of its epoch and its newest ones. */
     record Offers(List<SnapshotId> snapshots) implements EpochMessage {
-        static final int KIND = FIRST_KIND + 6;
         public static final int MOST = 4;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-
-        @Override
-        public boolean signed() {
-            return true;
-        }
 
         @Override
         public Bytes body() {
@@ -189,24 +126,7 @@ public sealed interface EpochMessage extends Message {
      * @param proof see {@code ProofRules.snapshotProof}
      */
     record LaterOffer(long epoch, SnapshotId snapshot, Bytes proof) implements EpochMessage {
-        static final int KIND = FIRST_KIND + 7;
-
         static final int MOST_PROOF_BYTES = 64 << 10;
-
-        @Override
-        public int kind() {
-            return KIND;
-        }
-
-        @Override
-        public Lane lane() {
-            return Lane.REPLICATION;
-        }
-
-        @Override
-        public boolean signed() {
-            return true;
-        }
 
         @Override
         public Bytes body() {
