@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
+import io.concordat.storage.internal.legacy.FormatOneSlots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -74,8 +75,7 @@ public final class DurableFiles {
         }
         byte[] bytes = all.substring(0, at).getBytes(StandardCharsets.ISO_8859_1);
         String lines = new String(bytes, StandardCharsets.UTF_8);
-        // Release 0.1 wrote UTF-8, but summed the text as Latin-1.
-        boolean intact = Stream.of(bytes, lines.getBytes(StandardCharsets.ISO_8859_1))
+        boolean intact = Stream.of(bytes, FormatOneText.summed(lines))
                 .anyMatch(summed -> all.substring(at).equals(CHECKSUM + checksum(Bytes.wrap(summed)) + "\n"));
         return intact ? lines : null;
     }

@@ -2,6 +2,7 @@ package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,13 +18,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A directory of plain files. Thread-safe as far as its names belong to one thread each. */
 final class FileFolder implements SnapshotFolder {
-    private static final Pattern DIGIT = Pattern.compile("\\p{Nd}");
-
     private final Path directory;
     private final boolean sync;
     private final FreeSpace space;
@@ -70,10 +68,7 @@ final class FileFolder implements SnapshotFolder {
         for (Path file : Volume.list(directory)) {
             String name = String.valueOf(file.getFileName());
             if (!isAscii(name)) {
-                // Release 0.1 wrote the index of a snapshot with the digits of the default locale.
-                name = DIGIT.matcher(Volume.name(directory, file))
-                        .replaceAll(digit ->
-                                Integer.toString(Character.digit(digit.group().codePointAt(0), 10)));
+                name = FormatOneText.withAsciiDigits(Volume.name(directory, file));
                 if (!isAscii(name)) {
                     continue;
                 }

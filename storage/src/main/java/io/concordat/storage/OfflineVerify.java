@@ -21,6 +21,7 @@ import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.storage.DataDirectory.Identity;
+import io.concordat.storage.internal.legacy.FormatOneSlots;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

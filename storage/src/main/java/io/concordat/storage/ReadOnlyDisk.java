@@ -5,6 +5,7 @@ import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.storage.internal.legacy.FormatOneSlots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -85,11 +85,8 @@ final class Seal {
             // The name may hold blanks.
             String[] fields = line.split(" ", Math.toIntExact((sealed + BLOCK - 1) / BLOCK) + 2);
             String name = fields[fields.length - 1];
-            if (Arrays.stream(name.split("/")).anyMatch(Volume::isForeign)) {
-                continue; // release 0.1 sealed such files too
-            }
-            if (SEALED.stream().noneMatch(own -> name.equals(own) || name.startsWith(own + "/"))) {
-                continue; // data format 1 sealed every file of the directory
+            if (!holdsData(name)) {
+                continue;
             }
             Path file = found.remove(name);
             if (file == null) {
@@ -108,6 +105,12 @@ final class Seal {
             }
         }
         return found.isEmpty() ? null : new Mismatch(found.firstKey(), 0, "the file was not there at the clean stop");
+    }
+
+    /** A seal may list other files too: that of data format 1 lists the whole directory. */
+    private static boolean holdsData(String name) {
+        return Arrays.stream(name.split("/")).noneMatch(Volume::isForeign)
+                && SEALED.stream().anyMatch(own -> name.equals(own) || name.startsWith(own + "/"));
     }
 
     private static List<String> blocks(Path file) throws IOException {

@@ -1,24 +1,26 @@
-package io.concordat.storage;
+package io.concordat.storage.internal.legacy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.internal.log.FormatOneLog;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /** Converts the watermark files of data format 1, which are recognized by their size. */
-final class FormatOneSlots {
+public final class FormatOneSlots {
     /** The ending of a file that is being converted. A crash may leave one. */
-    static final String PARTIAL = ".part";
+    public static final String PARTIAL = ".part";
 
     private static final int SLOT = FormatOneLog.SLOT_BYTES;
 
     private FormatOneSlots() {}
 
     /** Replaces each old file atomically. After a crash, the next call converts the rest. */
-    static void migrate(Path folder) throws IOException {
+    public static void migrate(Path folder) throws IOException {
         for (Path file : Volume.list(folder)) {
             if (!file.toString().endsWith(PARTIAL) && isOld(file)) {
                 Path partial = convert(file, file.resolveSibling(file.getFileName() + PARTIAL));
@@ -29,11 +31,11 @@ final class FormatOneSlots {
         DurableFiles.sync(folder);
     }
 
-    static boolean isOld(Path file) throws IOException {
+    public static boolean isOld(Path file) throws IOException {
         return Files.isRegularFile(file) && Files.size(file) == SlotFile.SLOTS * SLOT;
     }
 
-    static Path convert(Path file, Path to) throws IOException {
+    public static Path convert(Path file, Path to) throws IOException {
         Bytes old = Bytes.wrap(Files.readAllBytes(file));
         Bytes first = FormatOneLog.convertSlot(old.slice(0, SLOT));
         Bytes second = FormatOneLog.convertSlot(old.slice(SLOT, SLOT));
