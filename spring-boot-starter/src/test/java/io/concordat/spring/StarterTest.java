@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -28,6 +29,8 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
 
 @Timeout(90)
@@ -53,6 +56,27 @@ class StarterTest {
                     .doesNotHaveBean(ConcordatClient.class)
                     .doesNotHaveBean(HealthIndicator.class));
         }
+    }
+
+    @Test
+    void theHealthIndicatorFollowsTheDefaultOfActuator() {
+        ApplicationContextRunner off = WITH_MACHINE.withPropertyValues(
+                "concordat.member.mode=in-memory", "management.health.defaults.enabled=false");
+        off.run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(HealthIndicator.class));
+        off.withPropertyValues("management.health.concordat.enabled=true")
+                .run(context -> assertThat(context).hasSingleBean(HealthIndicator.class));
+    }
+
+    /** As after ahead-of-time processing, the properties appear when the conditions are decided already. */
+    @Test
+    void aMemberThatTheBuildHasLeftOutStopsTheStart() {
+        WITH_MACHINE
+                .withBean(
+                        BeanFactoryPostProcessor.class,
+                        () -> beans -> beans.getBean(ConfigurableEnvironment.class)
+                                .getPropertySources()
+                                .addFirst(new MapPropertySource("late", Map.of("concordat.member.directory", "data"))))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("built ahead of time"));
     }
 
     @Test

@@ -9,14 +9,13 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
 /** The health indicator "concordat" under Spring Boot 3. */
 @AutoConfiguration(after = ConcordatAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
-@ConditionalOnProperty(name = "management.health.concordat.enabled", matchIfMissing = true)
+@Conditional(OnEnabledHealth.class)
 final class Boot3HealthConfiguration {
     @Bean
     @Conditional(OnMemberOrClient.class)

@@ -7,7 +7,6 @@ import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
@@ -16,7 +15,7 @@ import org.springframework.context.annotation.Conditional;
 /** The health indicator "concordat" under Spring Boot 4. */
 @AutoConfiguration(after = ConcordatAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
-@ConditionalOnProperty(name = "management.health.concordat.enabled", matchIfMissing = true)
+@Conditional(OnEnabledHealth.class)
 final class Boot4HealthConfiguration {
     @Bean
     @Conditional(OnMemberOrClient.class)

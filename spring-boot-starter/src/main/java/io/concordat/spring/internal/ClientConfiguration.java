@@ -28,11 +28,11 @@ public final class ClientConfiguration {
     @Conditional(Configured.class)
     ConcordatClient concordatClient(ClientProperties client, MemberProperties member, List<Node> unusedNodes) {
         Duration timeout = Objects.requireNonNullElse(client.timeout(), TIMEOUT);
-        String peers = client.peers();
+        List<String> peers = client.peers();
         String secret = client.secretFile();
         if (peers != null && secret != null) {
             return ConcordatClient.connectToPeers(
-                    peers, PropertyPaths.of("concordat.client.secret-file", secret), timeout);
+                    String.join(",", peers), PropertyPaths.of("concordat.client.secret-file", secret), timeout);
         }
         String file = client.file();
         String clusterFile = client.clusterFile();
@@ -47,10 +47,14 @@ public final class ClientConfiguration {
     static final class Configured implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata bean) {
-            Environment properties = context.getEnvironment();
+            return in(context.getEnvironment());
+        }
+
+        static boolean in(Environment properties) {
             String mode = properties.getProperty("concordat.member.mode", "cluster");
             return properties.containsProperty("concordat.client.file")
                     || properties.containsProperty("concordat.client.peers")
+                    || properties.containsProperty("concordat.client.peers[0]")
                     || (properties.containsProperty("concordat.member.directory")
                             && mode.strip().equalsIgnoreCase("cluster"));
         }

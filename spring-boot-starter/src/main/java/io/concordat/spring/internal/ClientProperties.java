@@ -1,6 +1,7 @@
 package io.concordat.spring.internal;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
@@ -9,7 +10,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 record ClientProperties(
         @Nullable String file,
         @Nullable String clusterFile,
-        @Nullable String peers,
+        @Nullable List<String> peers,
         @Nullable String secretFile,
         @Nullable Duration timeout) {
     ClientProperties {

@@ -16,20 +16,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Starts the member. Spring closes it after the web server and after the beans that use it. */
 @Configuration(proxyBeanMethods = false)
@@ -58,7 +61,7 @@ public final class MemberConfiguration {
         if (timeout != null) {
             builder.set("client.timeout", timeout.toMillis() + "ms");
         }
-        member.settingsByKey().forEach(builder::set);
+        member.settingsByKey(context.getEnvironment()).forEach(builder::set);
         return formed(builder.onFailure(breakLiveness(context)).start());
     }
 
@@ -89,6 +92,26 @@ public final class MemberConfiguration {
         };
     }
 
+    /** Ahead-of-time processing decides at build time which beans exist, whatever the properties say later. */
+    @Bean
+    @Lazy(false)
+    SmartInitializingSingleton concordatMissingBeans(ListableBeanFactory beans, Environment properties) {
+        return () -> {
+            boolean member = Configured.in(properties) && lacks(beans, Node.class);
+            boolean client = ClientConfiguration.Configured.in(properties) && lacks(beans, ConcordatClient.class);
+            if (member || client) {
+                throw new IllegalStateException("The properties ask for a " + (member ? "member" : "client")
+                        + " of Concordat, but the application was built ahead of time without one. Set "
+                        + (member ? "concordat.member.directory" : "concordat.client.file")
+                        + " during that build too; its value may differ at run time.");
+            }
+        };
+    }
+
+    private static boolean lacks(ListableBeanFactory beans, Class<?> type) {
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length == 0;
+    }
+
     private static List<String> names(ListableBeanFactory beans, Class<?>... types) {
         return Stream.of(types)
                 .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
@@ -111,19 +134,17 @@ public final class MemberConfiguration {
         };
     }
 
-    static final class Configured extends AnyNestedCondition {
-        Configured() {
-            super(ConfigurationPhase.REGISTER_BEAN);
+    static final class Configured implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata bean) {
+            return in(context.getEnvironment());
         }
 
-        @ConditionalOnProperty("concordat.member.directory")
-        static final class HasDirectory {}
-
-        @ConditionalOnProperty("concordat.member.mode")
-        static final class HasMode {}
-
-        /** So that a missing directory is reported. */
-        @ConditionalOnProperty("concordat.member.peers")
-        static final class HasPeers {}
+        /** Peers count, so that a missing directory is reported. */
+        static boolean in(Environment properties) {
+            return Stream.of("directory", "mode", "peers", "peers[0]")
+                    .map(name -> properties.getProperty("concordat.member." + name, "false"))
+                    .anyMatch(value -> !value.equalsIgnoreCase("false"));
+        }
     }
 }
