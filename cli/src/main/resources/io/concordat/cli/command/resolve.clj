@@ -8,6 +8,12 @@
          '[clojure.tools.deps :as deps]
          '[clojure.tools.deps.edn :as deps-edn])
 
+(defn- checked
+  "The jars are executed, so a wrong checksum ends the download. A local directory usually has none."
+  [{:keys [url] :as repository}]
+  (cond-> repository
+    (not (string/starts-with? url "file:")) (assoc-in [:releases :checksum] :fail)))
+
 (try
   (let [[coordinate directory & urls] *command-line-args*
         [group artifact version] (string/split coordinate #":")
@@ -17,7 +23,7 @@
         ;; Maven keeps failures and damaged downloads, so each attempt has its own. The user's is only read.
         local-repository (str directory "-repository")
         libraries (deps/resolve-deps {:deps {(symbol group artifact) {:mvn/version version}}
-                                      :mvn/repos repositories
+                                      :mvn/repos (update-vals repositories checked)
                                       :mvn/local-repo local-repository}
                                      nil)]
     (doseq [[library {:keys [paths]}] libraries
