@@ -225,6 +225,15 @@ public final class ClientOptions {
                 ServiceContext.of(connection.client()));
     }
 
+    /** As {@link #reader}, for a read that may need a command to get the present time. Only that opens a session. */
+    public ServiceLink readerOfThePresent(ClusterConnection connection) {
+        ServiceLink reader = reader(connection, 0);
+        Function<Bytes, CompletableFuture<Outcome>> submit = command -> CompletableFuture.supplyAsync(() -> inSession(
+                        connection, (session, link) -> link.submit(command).join()))
+                .exceptionally(failure -> new Outcome.Unknown(String.valueOf(failure.getMessage())));
+        return new ClusterLink(ServiceLink.of(submit, reader::query), ServiceContext.of(connection.client()));
+    }
+
     /**
      * Opens a session for one command, lets {@code use} send it, and closes the session: left open, the sessions of
      * many commands would fill the group until they expire.

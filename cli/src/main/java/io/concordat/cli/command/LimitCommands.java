@@ -79,12 +79,7 @@ public final class LimitCommands {
         return show(name, write(target, limiter -> limiter.take(name, cost, given)), output);
     }
 
-    @Command(
-            name = "peek",
-            description = {
-                "What `take` would have answered at the group's last write. Takes nothing.",
-                "In an idle Raft group, up to 10 seconds of new tokens are not shown yet."
-            })
+    @Command(name = "peek", description = "What `take` would answer now. Takes nothing.")
     int peek(
             @Parameters(paramLabel = "NAME") String name,
             @Option(names = "--cost", paramLabel = "N", defaultValue = "1", description = "Tokens (default 1).")
@@ -125,7 +120,7 @@ public final class LimitCommands {
             @Mixin Output output) {
         List<Map<String, Object>> rows = new ArrayList<>();
         try (ClusterConnection connection = target.connect()) {
-            LimiterClient limiter = LimiterClient.mounted(target.reader(connection, 0));
+            LimiterClient limiter = LimiterClient.mounted(target.readerOfThePresent(connection));
             Bytes after = Bytes.EMPTY;
             Listed page;
             do {
@@ -160,7 +155,7 @@ public final class LimitCommands {
 
     private static <T> T read(ClientOptions target, Function<LimiterClient, CompletableFuture<T>> query) {
         try (ClusterConnection connection = target.connect()) {
-            LimiterClient limiter = LimiterClient.mounted(target.reader(connection, 0));
+            LimiterClient limiter = LimiterClient.mounted(target.readerOfThePresent(connection));
             return ClientOptions.awaitRead(query.apply(limiter), target.timeout());
         }
     }

@@ -15,8 +15,8 @@ import io.concordat.etcd.internal.port.EtcdPort;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.watch.WatchHub;
+import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceLink;
-import io.concordat.services.limiter.LimiterClient;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -120,7 +120,7 @@ public final class RunningEndpoint implements AutoCloseable {
         Backend backend = new Backend(
                 context,
                 timed -> mounted ? ServiceLink.of(timed).service(EtcdStore.NAME) : ServiceLink.of(timed),
-                mounted ? LimiterClient.of(group.within(Duration.ofSeconds(2))) : null,
+                mounted ? ServiceLink.of(group.within(Duration.ofSeconds(2))).service(LimiterProvider.NAME) : null,
                 settings::rules,
                 () -> settings.members(endpoint.portNumber));
         try {

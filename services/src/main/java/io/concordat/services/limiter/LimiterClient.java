@@ -15,8 +15,10 @@ import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Listed;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,10 +64,26 @@ public final class LimiterClient {
         return Futures.map(link.submit(request.encode()), outcome -> (Decision) reply(outcome, name));
     }
 
-    /** What {@link #take} would have answered at the group's last batch. Takes and writes nothing. */
+    /**
+     * What {@link #take} would answer. Takes nothing. A read has the time of the group's last write, so unless the
+     * bucket is full the question goes through the log.
+     */
     public CompletableFuture<Decision> peek(String name, long cost, @Nullable RateLimit limit) {
-        LimiterRequest request = new LimiterRequest.Peek(Bytes.utf8(name), cost, limit);
-        return Futures.map(link.query(request.encode()), outcome -> (Decision) reply(outcome, name));
+        Bytes request = new LimiterRequest.Peek(Bytes.utf8(name), cost, limit).encode();
+        return withRead(link.query(request), read -> {
+            Decision earlier = (Decision) reply(read, name);
+            if (earlier.resetAfterNanos() == 0 && earlier.retryAfterNanos() <= 0) {
+                return CompletableFuture.completedFuture(earlier);
+            }
+            // A client that cannot write, as on a full disk, still has the earlier answer.
+            return Futures.map(
+                    link.submit(request), now -> now instanceof Outcome.Reply ? (Decision) reply(now, name) : earlier);
+        });
+    }
+
+    private static <T> CompletableFuture<T> withRead(
+            CompletableFuture<Outcome> read, Function<Outcome, CompletableFuture<T>> next) {
+        return Futures.cancelling(read, read.thenCompose(next));
     }
 
     /**
@@ -84,8 +102,20 @@ public final class LimiterClient {
 
     /** Limits and names in use that begin with {@code prefix}; {@code after} is empty, or the last entry's cursor. */
     public CompletableFuture<Listed> list(String prefix, Bytes after) {
-        LimiterRequest request = new LimiterRequest.ListLimits(Bytes.utf8(prefix), after);
-        return Futures.map(link.query(request.encode()), outcome -> (Listed) reply(outcome, prefix));
+        Bytes request = new LimiterRequest.ListLimits(Bytes.utf8(prefix), after).encode();
+        return withRead(link.query(request), read -> {
+            Listed earlier = (Listed) reply(read, prefix);
+            Optional<Listed.Entry> refilling = earlier.entries().stream()
+                    .filter(entry -> entry.remaining() < entry.limit().burst())
+                    .findFirst();
+            if (refilling.isEmpty()) {
+                return CompletableFuture.completedFuture(earlier);
+            }
+            // Any write brings the group's time up to date. The list itself is too long for the reply to a command.
+            return link.submit(new LimiterRequest.Peek(refilling.get().name(), 0, null).encode())
+                    .thenCompose(written -> link.query(request))
+                    .thenApply(now -> (Listed) reply(now, prefix));
+        });
     }
 
     /** Decisions in this process, for names that begin with {@code prefix}. Close it when it is no longer used. */

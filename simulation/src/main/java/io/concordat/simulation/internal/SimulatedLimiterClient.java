@@ -13,6 +13,8 @@ import io.concordat.services.limiter.LimiterClient;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.Verdict;
 import io.concordat.services.limiter.internal.Decider;
+import io.concordat.services.limiter.internal.Hits;
+import io.concordat.services.limiter.internal.HitsReply;
 import io.concordat.simulation.internal.invariants.RateAdmissions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,16 +34,25 @@ public final class SimulatedLimiterClient {
 
     private static final Limited NARROW = new Limited("narrow", "narrow", new RateLimit(1, SECOND, 3));
 
+    /** Each client has a name of its own below this one, and one request at a time. */
+    private static final Limited REPORTED =
+            new Limited("envoy/path=/,user=", "envoy/path=*,user=*", new RateLimit(1, 2 * SECOND, 8));
+
+    private static final int MOST_REPORTED = 8;
+
     /** Anything may happen to the limits of this name, so its admissions are not judged. */
     private static final String FREE = "free/a";
 
     private final RateAdmissions admissions;
     private final Clock clock;
     private final RandomSource random;
+    private final ServiceLink link;
     private final LimiterClient remote;
     private final Decider local;
+    private final String reportedName;
     private @Nullable ClientSession session;
     private long nextAt;
+    private boolean reporting;
 
     /** {@code limit} is stored under {@code pattern}, at times with half of its rate. */
     private record Limited(String name, String pattern, RateLimit limit) {}
@@ -51,9 +62,10 @@ public final class SimulatedLimiterClient {
         this.clock = client.runtime().clock();
         this.random = client.runtime().random().split();
         this.nextAt = clock.monotonicNanos();
-        ServiceLink link = ServiceLink.of(this::submit, this::submit).service(LimiterProvider.NAME);
+        this.link = ServiceLink.of(this::submit, this::submit).service(LimiterProvider.NAME);
         Bytes holder =
                 new ByteWriter(16).u64(random.nextLong()).u64(random.nextLong()).toBytes();
+        this.reportedName = REPORTED.name() + holder.toHex();
         this.remote = new LimiterClient(link);
         this.local = new Decider(link, "", holder, clock::monotonicNanos, () -> {});
     }
@@ -83,6 +95,8 @@ public final class SimulatedLimiterClient {
         int percent = random.below(100);
         if (percent < 75) {
             decideLocally(limited, random.between(1, 3));
+        } else if (percent < 80) {
+            reportAfterwards();
         } else if (percent < 85) {
             take(limited, random.between(0, random.chance(0.1) ? 20 : 3));
         } else if (percent < 90) {
@@ -113,6 +127,34 @@ public final class SimulatedLimiterClient {
                 admitted.run();
             }
         });
+    }
+
+    /** As Envoy: asks whether a token is left, and reports the cost when the request is over. */
+    private void reportAfterwards() {
+        if (reporting) {
+            return;
+        }
+        reporting = true;
+        long cost = random.between(1, MOST_REPORTED);
+        // One request can overdraw the bucket, and that much is forgiven whenever the bucket has filled.
+        RateLimit stored = REPORTED.limit();
+        RateLimit bound = new RateLimit(2 * stored.rate(), stored.perNanos(), stored.burst() + MOST_REPORTED);
+        Runnable admitted = admissions.asks(reportedName, cost, bound);
+        CompletableFuture<?> unused = hits(Hits.Kind.TAKE, 0)
+                .thenCompose(check -> check.decision().allowed()
+                        ? hits(Hits.Kind.CHARGE, cost).thenRun(admitted)
+                        : CompletableFuture.completedFuture(null))
+                .whenComplete((done, noLimit) -> {
+                    reporting = false;
+                    if (noLimit != null) {
+                        CompletableFuture<?> unusedStore = remote.store(REPORTED.pattern(), stored);
+                    }
+                });
+    }
+
+    private CompletableFuture<HitsReply> hits(Hits.Kind kind, long tokens) {
+        return link.submit(new Hits(kind, Bytes.utf8(reportedName), tokens, null).encode())
+                .thenApply(HitsReply::of);
     }
 
     private void store(Limited limited) {

@@ -5,7 +5,6 @@ import io.concordat.api.ServiceFront;
 import io.concordat.etcd.internal.wire.Maintenance.Member;
 import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.services.ServiceLink;
-import io.concordat.services.limiter.LimiterClient;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,6 +19,6 @@ import org.jspecify.annotations.Nullable;
 public record Backend(
         ServiceFront.Context context,
         Function<Group, ServiceLink> link,
-        @Nullable LimiterClient limiter,
+        @Nullable ServiceLink limiter,
         Supplier<Rules> rules,
         Supplier<List<Member>> members) {}

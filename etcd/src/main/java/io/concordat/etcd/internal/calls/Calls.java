@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.calls;
 
 import com.google.protobuf.Message;
+import io.concordat.etcd.internal.envoy.RateLimitService;
 import io.concordat.etcd.internal.exchange.Call;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
@@ -37,7 +38,7 @@ import io.concordat.etcd.internal.wire.Maintenance.HealthCheckRequest;
 import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
 import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;
 import io.concordat.etcd.internal.wire.Watch.WatchRequest;
-import io.concordat.services.limiter.LimiterClient;
+import io.concordat.services.ServiceLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,14 +76,14 @@ public final class Calls {
         calls.addMaintenance(new MaintenanceCalls(store, backend, scans));
         calls.addUsers();
         calls.addRoles();
-        LimiterClient limiter = backend.limiter();
+        ServiceLink limiter = backend.limiter();
         if (limiter != null) {
             String method = "envoy.service.ratelimit.v3.RateLimitService/ShouldRateLimit";
-            calls.forAnyone(
-                    method,
-                    "",
-                    RateLimitRequest.getDefaultInstance(),
-                    new RateLimitCall(limiter, store.availability)::decide);
+            RateLimitService service = new RateLimitService(limiter);
+            calls.forAnyone(method, "", RateLimitRequest.getDefaultInstance(), request -> {
+                RateLimitService.check(request);
+                return store.availability.whenServing().thenCompose(serving -> service.decide(request));
+            });
         }
         return List.copyOf(calls.all);
     }

@@ -1,8 +1,13 @@
-package io.concordat.etcd.internal.calls;
+package io.concordat.etcd.internal.legacy;
 
+import io.concordat.api.Outcome;
+import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
-import io.concordat.services.limiter.LimiterClient;
+import io.concordat.bytes.MalformedException;
+import io.concordat.services.ServiceLink;
+import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Listed;
+import io.concordat.services.limiter.LimiterMessages.LimiterRequest.ListLimits;
 import io.concordat.services.limiter.RateLimit;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,12 +21,12 @@ import java.util.concurrent.CompletableFuture;
 final class StoredLimits {
     private static final long FRESH_NANOS = 1_000_000_000;
 
-    private final LimiterClient limiter;
+    private final ServiceLink limiter;
     private volatile Map<String, RateLimit> known = Map.of();
     private CompletableFuture<Map<String, RateLimit>> reading = CompletableFuture.completedFuture(Map.of());
     private long readAt = System.nanoTime() - FRESH_NANOS;
 
-    StoredLimits(LimiterClient limiter) {
+    StoredLimits(ServiceLink limiter) {
         this.limiter = limiter;
     }
 
@@ -45,7 +50,8 @@ final class StoredLimits {
 
     /** The list has the stored limits first, then the names in use. */
     private CompletableFuture<Map<String, RateLimit>> read(Bytes after, Map<String, RateLimit> into) {
-        return limiter.list("", after).thenCompose(page -> {
+        return limiter.query(new ListLimits(Bytes.EMPTY, after).encode()).thenCompose(outcome -> {
+            Listed page = listed(outcome);
             Bytes last = after;
             for (Listed.Entry entry : page.entries()) {
                 if (entry.used()) {
@@ -56,6 +62,14 @@ final class StoredLimits {
             }
             return page.more() ? read(last, into) : CompletableFuture.completedFuture(into);
         });
+    }
+
+    private static Listed listed(Outcome outcome) {
+        try {
+            return (Listed) LimiterReply.decode(outcome.orThrow());
+        } catch (MalformedException e) {
+            throw new OutcomeException(new Outcome.Unknown("malformed list of limits: " + e.getMessage()));
+        }
     }
 
     /** The limit of the name, else that of the longest pattern. */

@@ -15,13 +15,18 @@ public final class SecondRevisionLimiter implements LimiterRules {
 
     private SecondRevisionLimiter() {}
 
-    /** These rules for a command of an old log, otherwise the present ones. */
+    /** These rules for a command of an old log, otherwise those of its revision. */
     public static LimiterRules orPresent(Command command) {
-        return command.revision() < 3 ? RULES : PRESENT;
+        return command.revision() < 3 ? RULES : ThirdRevisionLimiter.orPresent(command);
     }
 
     @Override
     public boolean isLease(Bytes command) {
+        return false;
+    }
+
+    @Override
+    public boolean isHits(Bytes command) {
         return false;
     }
 

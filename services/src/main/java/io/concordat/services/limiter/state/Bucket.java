@@ -19,10 +19,16 @@ import java.util.List;
  * present until the client reports them as spent or the reservation ends; only then do they begin to flow back. So the
  * bound of {@link RateLimit} holds over any time, whatever happens to clients.
  *
+ * <p>A charge counts even if too few tokens are left. What is missing is a debt: the name admits nothing until its
+ * bucket is full again, and then the debt is forgotten, as at the end of a window of Envoy's own service. If it had
+ * to flow back, the refused calls of a steady flood would keep the name closed for ever.
+ *
  * @param at cluster time up to which {@code used} was counted
+ * @param debt in tokens; 0 while {@code used} is 0
  * @param rules those of the command that has last used it
  */
-public record Bucket(RateLimit limit, long used, long at, List<Reservation> reservations, BucketRules rules) {
+public record Bucket(
+        RateLimit limit, long used, long at, List<Reservation> reservations, long debt, BucketRules rules) {
     /** The encoded length without reservations. */
     static final int MIN_BYTES = RateLimit.BYTES + 20;
 
@@ -30,15 +36,19 @@ public record Bucket(RateLimit limit, long used, long at, List<Reservation> rese
     public record Reservation(Bytes holder, long tokens, long ends) {}
 
     public static Bucket full(RateLimit limit, long now) {
-        return new Bucket(limit, 0, now, List.of(), BucketRules.PRESENT);
+        return new Bucket(limit, 0, now, List.of(), 0, BucketRules.PRESENT);
     }
 
     public Bucket following(BucketRules other) {
-        return other.equals(rules) ? this : new Bucket(limit, used, at, reservations, other);
+        return other.equals(rules) ? this : new Bucket(limit, used, at, reservations, debt, other);
     }
 
     private Bucket with(long nowUsed, long time, List<Reservation> reserved) {
-        return new Bucket(limit, nowUsed, time, reserved, rules);
+        return new Bucket(limit, nowUsed, time, reserved, nowUsed == 0 ? 0 : debt, rules);
+    }
+
+    Bucket owing(long tokens) {
+        return new Bucket(limit, used, at, reservations, used == 0 ? 0 : tokens, rules);
     }
 
     /** The same bucket later: tokens have flowed back, and reservations that ended count as spent at their end. */
@@ -56,7 +66,7 @@ public record Bucket(RateLimit limit, long used, long at, List<Reservation> rese
         for (Reservation each : ended) {
             bucket = bucket.refilled(spentAt(each)).spent(each.tokens);
         }
-        return with(bucket.used, bucket.at, List.copyOf(valid)).refilled(now);
+        return bucket.with(List.copyOf(valid)).refilled(now);
     }
 
     private long spentAt(Reservation reservation) {
@@ -84,7 +94,20 @@ public record Bucket(RateLimit limit, long used, long at, List<Reservation> rese
         return with(Math.min(used + parts(tokens), most), at, reservations);
     }
 
-    /** Under another limit, with as many tokens used as before. */
+    /** After {@code tokens} were used, whether they were there or not. */
+    Bucket charged(long tokens) {
+        long covered = Math.min(tokens, Math.max(0, remaining()));
+        long missing = tokens - covered;
+        return spent(covered).owing(debt + Math.min(missing, Long.MAX_VALUE - debt));
+    }
+
+    /** After {@code tokens} were given back. They pay the debt first, and a full bucket takes no more. */
+    Bucket refunded(long tokens) {
+        long paid = Math.min(tokens, debt);
+        return owing(debt - paid).with(Math.max(0, used - parts(tokens - paid)), at, reservations);
+    }
+
+    /** Under another limit, with as many tokens used as before, and no debt. */
     public Bucket under(RateLimit other) {
         if (other.equals(limit)) {
             return this;
@@ -97,7 +120,7 @@ public record Bucket(RateLimit limit, long used, long at, List<Reservation> rese
         // More than a burst cannot be used: the rest would only lengthen a wait that the new limit does not ask for.
         long most = other.burst() * other.partsPerToken();
         long capped = converted.min(BigInteger.valueOf(most)).longValueExact();
-        return new Bucket(other, capped, at, reservations, rules);
+        return new Bucket(other, capped, at, reservations, 0, rules);
     }
 
     /** A second bucket for the same name, in which the tokens used and reserved here are used. */
@@ -109,8 +132,11 @@ public record Bucket(RateLimit limit, long used, long at, List<Reservation> rese
         return with(used, at, reserved);
     }
 
-    /** Tokens that could be taken now; negative when a smaller limit took effect while more were reserved. */
+    /** Tokens that could be taken now; negative in debt, and when a smaller limit found more reserved. */
     long remaining() {
+        if (debt > 0) {
+            return -debt;
+        }
         return limit.burst() - tokensUsed() - reserved();
     }
 
@@ -134,6 +160,9 @@ public record Bucket(RateLimit limit, long used, long at, List<Reservation> rese
         }
         if (tokens <= remaining()) {
             return 0;
+        }
+        if (debt > 0) {
+            return resetAfter();
         }
         long room = limit.burst() - reserved() - tokens;
         if (room < 0) {
@@ -198,6 +227,7 @@ public record Bucket(RateLimit limit, long used, long at, List<Reservation> rese
                 in.u64(),
                 in.u64(),
                 in.list(32, r -> new Reservation(r.raw(LimiterRequest.HOLDER_BYTES), r.u64(), r.u64())),
+                0,
                 BucketRules.PRESENT);
     }
 }

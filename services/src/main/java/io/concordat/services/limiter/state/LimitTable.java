@@ -17,6 +17,8 @@ public final class LimitTable {
     /** Derived from the state: the limits for prefixes, without their {@code *}. */
     private final TreeMap<Bytes, RateLimit> prefixes = new TreeMap<>();
 
+    private final DescriptorPatterns descriptors = new DescriptorPatterns();
+
     LimitTable(KeyedState state) {
         this.state = state;
         state.scan(LIMITS, LIMITS, (key, value) -> {
@@ -45,6 +47,7 @@ public final class LimitTable {
     }
 
     private void derive(Bytes pattern, @Nullable RateLimit limit) {
+        descriptors.store(pattern, limit);
         Bytes prefix = prefixOf(pattern);
         if (prefix != null && limit != null) {
             prefixes.put(prefix, limit);
@@ -81,6 +84,13 @@ public final class LimitTable {
             }
             from = name.slice(0, common);
         }
+    }
+
+    /** The limit of a descriptor of Envoy itself, else that of the best pattern. */
+    @Nullable
+    RateLimit ofDescriptor(Bytes descriptor) {
+        RateLimit exact = DescriptorPatterns.hasStar(descriptor) ? null : ofPattern(descriptor);
+        return exact == null ? descriptors.of(descriptor) : exact;
     }
 
     private static int common(Bytes a, Bytes b) {

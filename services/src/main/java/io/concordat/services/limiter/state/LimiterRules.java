@@ -2,6 +2,7 @@ package io.concordat.services.limiter.state;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.internal.Hits;
 import io.concordat.services.limiter.internal.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,10 @@ public interface LimiterRules {
 
     default boolean isLease(Bytes command) {
         return Lease.is(command);
+    }
+
+    default boolean isHits(Bytes command) {
+        return Hits.is(command);
     }
 
     /** The bucket that decides a request. {@code isStored}: whether {@code limit} is the stored limit of the name. */

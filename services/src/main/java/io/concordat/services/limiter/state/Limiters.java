@@ -21,6 +21,8 @@ import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Renew;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Store;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Take;
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.internal.Hits;
+import io.concordat.services.limiter.internal.HitsReply;
 import io.concordat.services.limiter.internal.Lease;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,8 +71,11 @@ public final class Limiters implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
-        return answer(command.bytes(), command.clusterNanos(), command, SecondRevisionLimiter.orPresent(command))
-                .encode();
+        LimiterRules rules = SecondRevisionLimiter.orPresent(command);
+        return rules.isHits(command.bytes())
+                ? hits(command, rules)
+                : answer(command.bytes(), command.clusterNanos(), command, rules)
+                        .encode();
     }
 
     @Override
@@ -97,7 +102,7 @@ public final class Limiters implements StateMachine {
 
     @Override
     public boolean isFast(Bytes request) {
-        return !request.isEmpty() && request.get(0) <= 2;
+        return !request.isEmpty() && (request.get(0) <= 2 || Hits.is(request));
     }
 
     /** {@code command}: null for a query, which must not write. */
@@ -143,10 +148,44 @@ public final class Limiters implements StateMachine {
         if (command == null) {
             return new LimiterReply.Refused(ErrorCode.MALFORMED);
         }
-        if (setsLimit && !setters.isEmpty() && !setters.contains(command.clientKey())) {
+        if (setsLimit && !maySetLimits(command)) {
             return new LimiterReply.Refused(ErrorCode.WRONG_IDENTITY);
         }
         return write.get();
+    }
+
+    private boolean maySetLimits(Command command) {
+        return setters.isEmpty() || setters.contains(command.clientKey());
+    }
+
+    /** Envoy admits a request after an error, so a limit or a refund that the client may not give is left out. */
+    private Bytes hits(Command command, LimiterRules rules) {
+        Hits hits;
+        try {
+            hits = Hits.decode(command.bytes());
+        } catch (MalformedException e) {
+            return new LimiterReply.Refused(ErrorCode.MALFORMED).encode();
+        }
+        boolean trusted = maySetLimits(command);
+        RateLimit limit = trusted && hits.limit() != null ? hits.limit() : limits().ofDescriptor(hits.descriptor());
+        Bytes name = Hits.shortened(hits.descriptor(), nameBytes);
+        long now = command.clusterNanos();
+        Usage.Selected found = limit == null ? null : select(name, limit, now, rules);
+        if (found == null) {
+            return new LimiterReply.Refused(ErrorCode.NO_LIMIT).encode();
+        }
+        Bucket before = found.bucket();
+        if (hits.kind() == Hits.Kind.REFUND) {
+            Bucket after = before.refunded(trusted ? hits.tokens() : 0);
+            usages().keep(name, found.with(after), now);
+            return new HitsReply(new Decision(true, Math.max(0, after.remaining()), 0, after.resetAfter()), limit)
+                    .encode();
+        }
+        // The cost that follows a check of 0 is at least 1.
+        long needed = Math.max(1, hits.tokens());
+        boolean counts = needed <= before.remaining() || hits.kind() == Hits.Kind.CHARGE;
+        Bucket after = counts ? before.charged(hits.tokens()) : before;
+        return new HitsReply(settle(new Take(name, needed, limit), found, after, now, rules), limit).encode();
     }
 
     /** The name's usage with a bucket for the limit that applies; null if none does. */
@@ -174,13 +213,20 @@ public final class Limiters implements StateMachine {
             return new LimiterReply.Refused(ErrorCode.NO_LIMIT);
         }
         boolean allowed = take.cost() <= found.bucket().remaining();
+        return settle(take, found, allowed ? found.bucket().spent(take.cost()) : found.bucket(), now, rules);
+    }
+
+    /** Keeps the bucket that a call has left, and answers the call. */
+    private Decision settle(Take take, Usage.Selected found, Bucket after, long now, LimiterRules rules) {
+        boolean allowed = take.cost() <= found.bucket().remaining();
         allowedCount += allowed ? 1 : 0;
         refusedCount += allowed ? 0 : 1;
-        Bucket after = allowed ? found.bucket().spent(take.cost()) : found.bucket();
         Usage usage = found.with(after);
         Usage noted = rules.notingCost(usage, take.cost(), found.bucket(), now);
+        boolean changed =
+                (allowed && take.cost() > 0) || after.debt() != found.bucket().debt();
         // A new bucket is kept after a refusal too: its tokens must begin to flow.
-        if ((allowed && take.cost() > 0) || found.created() || noted.exactUntil() != usage.exactUntil()) {
+        if (changed || found.created() || noted.exactUntil() != usage.exactUntil()) {
             usages().keep(take.name(), noted, now);
         }
         return decision(take.cost(), found.bucket(), after);

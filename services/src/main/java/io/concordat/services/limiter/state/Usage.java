@@ -113,7 +113,7 @@ public record Usage(@Nullable Bucket stored, List<Bucket> given, long exactUntil
         return stored == null || (stored.idle() && !given.isEmpty()) ? given.get(0) : stored;
     }
 
-    private Stream<Bucket> buckets() {
+    Stream<Bucket> buckets() {
         return Stream.concat(Stream.ofNullable(stored), given.stream());
     }
 }

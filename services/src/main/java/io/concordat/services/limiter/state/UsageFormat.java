@@ -11,6 +11,9 @@ final class UsageFormat {
     /** No rate begins with this byte, so it tells the format from that of a single bucket. */
     private static final int FORMAT = 0x83;
 
+    /** Each bucket is followed by its debt. Only revision 4 makes debts, so 0.3 never meets this format. */
+    private static final int WITH_DEBTS = 0x84;
+
     private UsageFormat() {}
 
     static Bytes encode(Usage usage) {
@@ -18,6 +21,9 @@ final class UsageFormat {
         Bucket stored = usage.stored();
         if (stored != null && SecondRevisionBuckets.govern(stored)) {
             stored.encode(out);
+        } else if (usage.buckets().anyMatch(bucket -> bucket.debt() > 0)) {
+            out.u8(WITH_DEBTS).optional(stored, UsageFormat::writeWithDebt);
+            out.list(usage.given(), UsageFormat::writeWithDebt).u64(usage.exactUntil());
         } else {
             out.u8(FORMAT).optional(stored, Bucket::encode);
             out.list(usage.given(), Bucket::encode).u64(usage.exactUntil());
@@ -25,12 +31,22 @@ final class UsageFormat {
         return out.toBytes();
     }
 
-    static Usage decode(Bytes value) {
-        return Entry.decode(value, (value.get(0) & 0xff) == FORMAT ? UsageFormat::read : SecondRevisionBuckets::read);
+    private static void writeWithDebt(Bucket bucket, ByteWriter out) {
+        bucket.encode(out);
+        out.u64(bucket.debt());
     }
 
-    private static Usage read(ByteReader in) throws MalformedException {
+    static Usage decode(Bytes value) {
+        return switch (value.get(0) & 0xff) {
+            case FORMAT -> Entry.decode(value, in -> read(in, Bucket::decode));
+            case WITH_DEBTS ->
+                Entry.decode(value, in -> read(in, one -> Bucket.decode(one).owing(one.u64())));
+            default -> Entry.decode(value, SecondRevisionBuckets::read);
+        };
+    }
+
+    private static Usage read(ByteReader in, ByteReader.Decoder<Bucket> bucket) throws MalformedException {
         in.u8();
-        return new Usage(in.optional(Bucket::decode), in.list(Bucket.MIN_BYTES, Bucket::decode), in.u64());
+        return new Usage(in.optional(bucket), in.list(Bucket.MIN_BYTES, bucket), in.u64());
     }
 }

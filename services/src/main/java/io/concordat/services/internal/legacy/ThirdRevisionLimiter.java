@@ -1,0 +1,21 @@
+package io.concordat.services.internal.legacy;
+
+import io.concordat.api.Command;
+import io.concordat.bytes.Bytes;
+import io.concordat.services.limiter.state.LimiterRules;
+
+/** The limiter before engine revision 4: it has no command for Envoy's descriptors, and so no debts. */
+final class ThirdRevisionLimiter implements LimiterRules {
+    private static final LimiterRules RULES = new ThirdRevisionLimiter();
+
+    private ThirdRevisionLimiter() {}
+
+    static LimiterRules orPresent(Command command) {
+        return command.revision() < 4 ? RULES : PRESENT;
+    }
+
+    @Override
+    public boolean isHits(Bytes command) {
+        return false;
+    }
+}
