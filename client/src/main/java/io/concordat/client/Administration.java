@@ -20,9 +20,11 @@ public final class Administration {
     private static final int SNAPSHOT = 2;
 
     private final ClusterClient client;
+    private final ClientContext context;
 
     private Administration(ClusterClient client) {
         this.client = client;
+        this.context = client.context;
     }
 
     public static Administration through(ClusterClient client) {
@@ -65,9 +67,9 @@ public final class Administration {
 
     /** As {@link #saveSnapshot(int, Duration)}, but not before {@code node} has executed the batch {@code index}. */
     public CompletableFuture<Long> saveSnapshot(int node, long index, Duration timeout) {
-        long by = client.deadline(timeout);
+        long by = context.deadline(timeout);
         return client.status(node, index, timeout).thenCompose(status -> {
-            Duration left = Duration.ofNanos(by - client.now());
+            Duration left = Duration.ofNanos(by - context.now());
             if (status.getAppliedIndex() >= index) {
                 return saveSnapshot(node, left);
             }
@@ -88,13 +90,13 @@ public final class Administration {
                     ErrorCode.MALFORMED,
                     "a session id has 16 bytes and a client key 32, not " + sessionOrKey.length()));
         }
-        return endSessions(sessionOrKey, 0, client.deadline(timeout));
+        return endSessions(sessionOrKey, 0, context.deadline(timeout));
     }
 
     /** If the group no longer accepts {@code index}, it returns a newer one, and the request is repeated with that. */
     private CompletableFuture<Integer> endSessions(Bytes sessionOrKey, long index, long by) {
         CompletableFuture<Answer> asked =
-                client.ask(0, by, id -> Messages.end(client, id, index, sessionOrKey, client.timeoutMillis(by)));
+                client.ask(0, by, id -> Messages.end(context, id, index, sessionOrKey, context.timeoutMillis(by)));
         return Futures.cancelling(asked, asked.thenCompose(answer -> {
             Answer.QueryAnswer done = (Answer.QueryAnswer) answer;
             done.failure().orThrow();
@@ -111,8 +113,9 @@ public final class Administration {
 
     /** For the other modules of Concordat: one of {@link NodeOperations}. The answer is not verified. */
     public CompletableFuture<Bytes> operation(int node, int operation, Bytes question, Duration timeout) {
-        IdempotentRequests.FrameFactory frame = id -> Messages.operation(client.setup.group(), id, operation, question);
-        return Futures.map(client.ask(node, client.deadline(timeout), frame), answer -> {
+        IdempotentRequests.FrameFactory frame =
+                id -> Messages.operation(context.setup.group(), id, operation, question);
+        return Futures.map(client.ask(node, context.deadline(timeout), frame), answer -> {
             Answer.AdminAnswer done = (Answer.AdminAnswer) answer;
             done.failure().orThrow();
             return done.payload();
@@ -120,8 +123,8 @@ public final class Administration {
     }
 
     private CompletableFuture<Answer.AdminAnswer> ask(int asked, int operation, int node, Duration timeout) {
-        IdempotentRequests.FrameFactory question = id -> Messages.admin(client.setup.group(), id, operation, node);
-        return Futures.map(client.ask(asked, client.deadline(timeout), question), answer -> {
+        IdempotentRequests.FrameFactory question = id -> Messages.admin(context.setup.group(), id, operation, node);
+        return Futures.map(client.ask(asked, context.deadline(timeout), question), answer -> {
             Answer.AdminAnswer done = (Answer.AdminAnswer) answer;
             done.failure().orThrow();
             return done;

@@ -6,8 +6,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.CommandWindow.PendingCommand;
 import io.concordat.client.CommandWindow.Submissions;
-import io.concordat.client.FlowControl.InFlight;
-import io.concordat.client.FlowControl.SessionBackoff;
 import io.concordat.client.Messages.Answer;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -46,7 +44,13 @@ public final class ClientSession {
         RECEIPT
     }
 
-    private final ClusterClient client;
+    /** @param openBy until when the session tries to open, unless a command waits longer */
+    record Terms(long timeToLive, long openBy, Listener listener, Use use) {}
+
+    private final ClientContext context;
+    private final Router router;
+    private final LimitsRefresh refresh;
+    private final SessionTable table;
     private final Use use;
     private final EventInbox events;
     private final Submissions submissions = new Submissions();
@@ -54,13 +58,16 @@ public final class ClientSession {
     private final AtomicLong held = new AtomicLong();
     private final CommandWindow window;
     final SessionControl control;
-    private final List<InFlight> inFlight = new ArrayList<>();
+    private final List<SentBundle> inFlight = new ArrayList<>();
     private final BundlePipeline pipeline = new BundlePipeline();
     /** Timed out, but an answer may still arrive. */
-    private final List<InFlight> overdue = new ArrayList<>();
+    private final List<SentBundle> overdue = new ArrayList<>();
 
     private final WakeUp wakeUp;
     private final FlowControl flow;
+    /** Stands for this session in the queue of {@link #flow}. */
+    private final Runnable turn = this::pump;
+
     private long bytesInFlight;
     private boolean goBack;
     private boolean checksLimits;
@@ -78,17 +85,21 @@ public final class ClientSession {
     /** Null until the session is started. */
     volatile @Nullable Bytes id;
 
-    ClientSession(ClusterClient client, long timeToLive, long openBy, Listener listener, Use use) {
-        this.client = client;
-        this.use = use;
+    ClientSession(ClientContext context, Router router, LimitsRefresh refresh, SessionTable table, Terms terms) {
+        this.context = context;
+        this.router = router;
+        this.refresh = refresh;
+        this.table = table;
+        this.use = terms.use();
+        Listener listener = terms.listener();
         this.awaitsEvents = listener != Listener.NONE;
-        this.events = new EventInbox(listener::event, listener::lost, client::deliver);
-        this.delivery = new Delivery(client.loop, client::deliver, submissions, this::pump);
-        this.window = new CommandWindow(client.setup.limits(), held);
-        this.flow = client.flow;
-        this.backoff = new SessionBackoff(client);
-        this.wakeUp = new WakeUp(client.loop, client.clock, this::tick);
-        this.control = new SessionControl(client, timeToLive, openBy);
+        this.events = new EventInbox(listener::event, listener::lost, context::deliver);
+        this.delivery = new Delivery(context.loop, context::deliver, submissions, this::pump);
+        this.window = new CommandWindow(context.setup.limits(), held);
+        this.flow = context.flow;
+        this.backoff = new SessionBackoff(context);
+        this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
+        this.control = new SessionControl(context, router.finder, terms.timeToLive(), terms.openBy());
     }
 
     /** 16 bytes. Throws {@link IllegalStateException} before the session is open. */
@@ -129,8 +140,8 @@ public final class ClientSession {
      */
     public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
         int size = command.length() + CommandWindow.OVERHEAD;
-        Limits limits = client.setup.limits();
-        if (!CommandWindow.fits(command, limits) && (!client.followsEpochs() || size > limits.pendingBytes())) {
+        Limits limits = context.setup.limits();
+        if (!CommandWindow.fits(command, limits) && (!refresh.mayChangeLimits() || size > limits.pendingBytes())) {
             return CompletableFuture.completedFuture(CommandWindow.tooLong(command, limits));
         }
         if (control.closing) {
@@ -140,13 +151,13 @@ public final class ClientSession {
             held.addAndGet(-size);
             return refused(ErrorCode.BUSY, "this session has too many bytes waiting; see limits.pending-bytes");
         }
-        PendingCommand pending = new PendingCommand(command, client.deadline(timeout));
+        PendingCommand pending = new PendingCommand(command, context.deadline(timeout));
         if (submissions.push(pending) && !delivery.isHere()) {
             if (delivery.sendsHere()) {
                 // The callback may hold locks of its own. No task of the loop runs a user's code, so none needs them.
-                client.loop.executeHereWhenIdle(this::pump);
+                context.loop.executeHereWhenIdle(this::pump);
             } else {
-                client.loop.execute(this::pump);
+                context.loop.execute(this::pump);
             }
         }
         return pending;
@@ -154,12 +165,12 @@ public final class ClientSession {
 
     /** As {@link ServiceContext#submit}. */
     CompletableFuture<Outcome> submit(Bytes command, Duration timeout, Duration inOutage) {
-        long began = client.now();
+        long began = context.now();
         CompletableFuture<Outcome> outcome = submit(command, timeout);
         if (inOutage.compareTo(timeout) < 0 && outcome instanceof PendingCommand pending) {
-            Loop.Timer timer = client.loop.schedule(Durations.nanos(inOutage), () -> {
-                if (ended == null && client.errors.noQuorumSince(began)) {
-                    pending.deadline = client.now();
+            Loop.Timer timer = context.loop.schedule(Durations.nanos(inOutage), () -> {
+                if (ended == null && context.errors.noQuorumSince(began)) {
+                    pending.deadline = context.now();
                     expire(pending.deadline);
                     pump();
                 }
@@ -175,11 +186,11 @@ public final class ClientSession {
      */
     public CompletableFuture<Void> close(Duration timeout) {
         control.closing = true;
-        long deadline = client.deadline(timeout);
-        client.loop.execute(() -> {
+        long deadline = context.deadline(timeout);
+        context.loop.execute(() -> {
             control.closeBy(deadline);
             if (ended != null) {
-                client.deliver(() -> control.closed.complete(null));
+                context.deliver(() -> control.closed.complete(null));
             } else {
                 pump();
             }
@@ -188,13 +199,13 @@ public final class ClientSession {
     }
 
     CompletableFuture<ClientSession> awaitOpen(Duration timeout) {
-        CompletableFuture<ClientSession> open = control.opened.thenApplyAsync(nothing -> this, client::deliver);
+        CompletableFuture<ClientSession> open = control.opened.thenApplyAsync(nothing -> this, context::deliver);
         // The session tries a little longer, so that the timer below names the reason.
-        long until = client.deadline(timeout) + client.setup.timeouts().attempt();
-        client.loop.execute(() -> control.keepOpeningUntil(until));
-        Loop.Timer timer = client.loop.schedule(Durations.nanos(timeout), () -> {
+        long until = context.deadline(timeout) + context.setup.timeouts().attempt();
+        context.loop.execute(() -> control.keepOpeningUntil(until));
+        Loop.Timer timer = context.loop.schedule(Durations.nanos(timeout), () -> {
             Outcome.Refused why = refusal(ErrorCode.NO_QUORUM, "no answer in time");
-            client.deliver(() ->
+            context.deliver(() ->
                     open.completeExceptionally(new ClientException(ErrorCode.valueOf(why.code()), why.message())));
         });
         Futures.whenDone(open, timer::cancel);
@@ -205,7 +216,7 @@ public final class ClientSession {
     void beginAwaitingEvents() {
         if (!awaitsEvents) {
             awaitsEvents = true;
-            client.loop.execute(() -> {
+            context.loop.execute(() -> {
                 identify();
                 pump();
             });
@@ -214,7 +225,7 @@ public final class ClientSession {
 
     /** No caller has this session. One that was taken over stays in the group for its other clients. */
     void abandon() {
-        client.loop.execute(() -> {
+        context.loop.execute(() -> {
             if (!leave(giveUpAt())) {
                 end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was given up"));
             }
@@ -256,9 +267,9 @@ public final class ClientSession {
 
     /** Returns the session's id. {@code resumes}: another client may have opened this session before. */
     Bytes start(Bytes nonce, boolean resumes) {
-        Bytes chosen = Bundle.sessionId(client.setup.clientKey(), nonce);
+        Bytes chosen = Bundle.sessionId(context.setup.clientKey(), nonce);
         id = chosen;
-        control.start(client.identity(chosen), nonce, resumes);
+        control.start(context.identity(chosen), nonce, resumes);
         return chosen;
     }
 
@@ -290,7 +301,7 @@ public final class ClientSession {
             end(new Outcome.Refused(
                     ErrorCode.SESSION_UNKNOWN.name(),
                     "a command that was sent no longer fits a bundle; limits.bundle-bytes is now "
-                            + client.setup.limits().bundleBytes()));
+                            + context.setup.limits().bundleBytes()));
             return;
         }
         if (!checksLimits && window.waitsForHigherLimit()) {
@@ -302,9 +313,9 @@ public final class ClientSession {
     /** The cluster may have raised the limit since this client has last heard from it. */
     private void checkLimits() {
         checksLimits = true;
-        Futures.whenDone(client.refreshLimits(), () -> {
+        Futures.whenDone(refresh.run(), () -> {
             checksLimits = false;
-            window.use(client.setup.limits());
+            window.use(context.setup.limits());
             delivery.deliver(window.refuseTooLong());
             pump();
         });
@@ -319,39 +330,39 @@ public final class ClientSession {
 
     private void sendWhatIsDue() {
         boolean commands =
-                control.isOpen && !goBack && pipeline.hasRoom(inFlight.size(), client.now()) && window.hasUnsent();
+                control.isOpen && !goBack && pipeline.hasRoom(inFlight.size(), context.now()) && window.hasUnsent();
         Bundle due = control.due(window, use == Use.RECEIPT ? 0 : window.acknowledged(), events.acknowledged());
         if (!commands && due == null) {
             return;
         }
-        Connection leader = client.leader();
+        Connection leader = router.toGroup();
         if (leader == null) {
             return;
         }
         if (due != null) {
             boolean optional = due.kind() == Bundle.Kind.CLOSE && control.closeIsOptional;
-            leader.send(optional ? Messages.optionalClose(client.setup.group(), due) : frame(due, giveUpAt()));
+            leader.send(optional ? Messages.optionalClose(context.setup.group(), due) : frame(due, giveUpAt()));
             control.sent(leader, due.kind());
         }
-        while (commands && pipeline.hasRoom(inFlight.size(), client.now()) && flow.admits(this)) {
+        while (commands && pipeline.hasRoom(inFlight.size(), context.now()) && flow.admits(turn)) {
             CommandWindow.Sending next = window.nextSending();
             if (next == null) {
                 break;
             }
             Bundle bundle = Bundle.commands(
-                    client.identity(id()),
+                    context.identity(id()),
                     next.first(),
                     next.commands(),
                     window.acknowledged(),
                     events.acknowledged(),
-                    client::sign);
+                    context::sign);
             int bytes = bundle.encoded().length();
             bytesInFlight += bytes;
             long giveUpAt = giveUpAt() + patience();
-            inFlight.add(
-                    new InFlight(leader, next.first(), next.commands().size(), bytes, client.now(), giveUpAt, false));
+            inFlight.add(new SentBundle(
+                    leader, next.first(), next.commands().size(), bytes, context.now(), giveUpAt, false));
             flow.sent(bytes);
-            pipeline.sent(client.now());
+            pipeline.sent(context.now());
             control.acknowledged();
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first());
         }
@@ -362,22 +373,22 @@ public final class ClientSession {
      * is mostly ordered twice, so large ones get more time.
      */
     private long patience() {
-        long longest = client.setup.replies().everyMember()
-                ? 3 * client.setup.timeouts().attempt()
+        long longest = context.setup.replies().everyMember()
+                ? 3 * context.setup.timeouts().attempt()
                 : 0;
         return Math.min(longest, bytesInFlight / SLOWEST_BYTES_PER_SECOND * 1_000_000_000L);
     }
 
     private Frame frame(Bundle bundle, long deadline) {
-        return Messages.bundle(client.setup.group(), bundle, client.timeoutMillis(deadline));
+        return Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline));
     }
 
     private long giveUpAt() {
-        return client.now() + client.setup.timeouts().attempt();
+        return context.now() + context.setup.timeouts().attempt();
     }
 
     void answered(Connection from, Answer answer) {
-        boolean receipts = use != Use.ON_DEMAND && client.setup.replies().everyMember();
+        boolean receipts = use != Use.ON_DEMAND && context.setup.replies().everyMember();
         control.received(storedBytes(answer), receipts ? RECEIPT_NANOS : ACKNOWLEDGE_NANOS);
         try {
             if (answer instanceof Answer.Results results) {
@@ -386,7 +397,7 @@ public final class ClientSession {
                 answered(from, reply);
             } else if (answer instanceof Answer.SessionEvents more
                     && !events.accept(more.first(), more.events())
-                    && from.node() != QuorumConnection.ALL_MEMBERS) {
+                    && from.node() != Connection.ALL_MEMBERS) {
                 // Earlier events are missing. The node sends them again after the session reconnects.
                 from.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
             }
@@ -417,11 +428,11 @@ public final class ClientSession {
     private void answered(Connection from, Answer.Results results) throws MalformedException {
         if (results.failure().none()) {
             boolean newest = false;
-            for (InFlight sent : inFlight) {
+            for (SentBundle sent : inFlight) {
                 if (sent.connection() == from && sent.covers(results.first())) {
                     newest = true;
                     if (!sent.begun()) {
-                        pipeline.answeredAfter(client.now() - sent.sentAt());
+                        pipeline.answeredAfter(context.now() - sent.sentAt());
                     }
                 }
             }
@@ -429,7 +440,7 @@ public final class ClientSession {
             inFlight.removeIf(sent -> window.resolved(sent.first(), sent.count()));
             overdue.removeIf(sent -> window.resolved(sent.first(), sent.count()));
             inFlight.replaceAll(sent ->
-                    sent.connection() == from && sent.covers(results.first()) ? sent.restSoon(client.now()) : sent);
+                    sent.connection() == from && sent.covers(results.first()) ? sent.restSoon(context.now()) : sent);
             missingSince = null;
             succeeded(from, newest);
             if (window.isEmpty()) {
@@ -439,14 +450,14 @@ public final class ClientSession {
             }
             return;
         }
-        for (InFlight sent : inFlight) {
+        for (SentBundle sent : inFlight) {
             if (sent.connection() == from && sent.first() == results.first()) {
                 inFlight.remove(sent);
                 goBack = true;
                 ErrorCode code = results.failure().error();
                 // Under PBFT every member accepts bundles, so one bundle may be in the log twice. An answer from the
                 // second log entry says nothing about the first.
-                boolean once = from.node() != QuorumConnection.ALL_MEMBERS;
+                boolean once = from.node() != Connection.ALL_MEMBERS;
                 if (results.failure().nothingHappened()
                         || (once && results.failure().isFinal())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
@@ -466,8 +477,8 @@ public final class ClientSession {
      */
     private void answeredCommandsAreMissing() {
         if (missingSince == null) {
-            missingSince = client.now();
-        } else if (client.now() - missingSince > client.setup.timeouts().attempt()) {
+            missingSince = context.now();
+        } else if (context.now() - missingSince > context.setup.timeouts().attempt()) {
             end(new Outcome.Refused(
                     ErrorCode.SESSION_UNKNOWN.name(),
                     "the cluster has lost commands of this session that it had answered; it runs on an older copy"));
@@ -475,10 +486,10 @@ public final class ClientSession {
     }
 
     /** A failure names only the first number. It may answer an earlier, shorter bundle with the same first number. */
-    private int certainCount(InFlight sent) {
+    private int certainCount(SentBundle sent) {
         return overdue.stream()
                 .filter(other -> other.connection() == sent.connection() && other.first() == sent.first())
-                .mapToInt(InFlight::count)
+                .mapToInt(SentBundle::count)
                 .reduce(sent.count(), Math::min);
     }
 
@@ -495,7 +506,7 @@ public final class ClientSession {
             }
         } else if (control.failed(from, reply.kind())) {
             if (reply.failure().error() == ErrorCode.SESSION_STALE) {
-                client.openAnother(this, reply.number());
+                table.openAnother(this, reply.number());
                 return;
             }
             if (opens
@@ -503,12 +514,11 @@ public final class ClientSession {
                     && !control.resumes
                     && control.nonce.u64(0) > 0) {
                 // The nonce names an index that the log has not reached: the cluster runs on an older copy.
-                client.openAnotherFromTheStart(this);
+                table.openAnotherFromTheStart(this);
                 return;
             }
             failed(from, reply.failure(), reply.failure().error());
-        } else if (from.node() != QuorumConnection.ALL_MEMBERS
-                && reply.failure().error() == ErrorCode.NOT_LEADER) {
+        } else if (from.node() != Connection.ALL_MEMBERS && reply.failure().error() == ErrorCode.NOT_LEADER) {
             unsubscribed(from, reply.failure());
         } else if (reply.failure().error() == ErrorCode.SESSION_UNKNOWN && control.isOpen && inFlight.isEmpty()) {
             // An administrator has ended the session. A bundle in flight gets an answer of its own, which says more.
@@ -518,7 +528,7 @@ public final class ClientSession {
 
     /** The node no longer leads, so events come from another one. A KEEP_ALIVE registers this session there. */
     private void unsubscribed(Connection from, Answer.Failure failure) {
-        client.finder.notLeader(from.node(), failure.leader(), client.now());
+        router.finder.notLeader(from.node(), failure.leader(), context.now());
         if (awaitsEvents) {
             control.keepAliveNow();
         }
@@ -528,8 +538,8 @@ public final class ClientSession {
     private void succeeded(Connection from, boolean newest) {
         failures = 0;
         lastRefusal = null;
-        if (newest || from.node() == QuorumConnection.ALL_MEMBERS) {
-            client.finder.leads(from.node());
+        if (newest || from.node() == Connection.ALL_MEMBERS) {
+            router.finder.leads(from.node());
         }
         flow.succeeded();
     }
@@ -544,7 +554,7 @@ public final class ClientSession {
         } else if (code == ErrorCode.GAP) {
             backoff.gap(failures);
         } else {
-            client.finder.notLeader(from.node(), failure.leader(), client.now());
+            router.finder.notLeader(from.node(), failure.leader(), context.now());
         }
     }
 
@@ -552,7 +562,7 @@ public final class ClientSession {
         goBack |= inFlight.removeIf(sent -> sent.connection() == connection);
         overdue.removeIf(sent -> sent.connection() == connection);
         // A member that has restarted holds no bundle.
-        inFlight.replaceAll(sent -> sent.awaitedAtMost(client.setup.timeouts().attempt()));
+        inFlight.replaceAll(sent -> sent.awaitedAtMost(context.setup.timeouts().attempt()));
         control.connectionLost(connection);
         identify();
         pump();
@@ -565,7 +575,7 @@ public final class ClientSession {
     void identify() {
         if (awaitsEvents) {
             control.keepAliveNow();
-        } else if (client.setup.replies().everyMember()) {
+        } else if (context.setup.replies().everyMember()) {
             control.keepAliveWithCommands();
         }
     }
@@ -581,14 +591,14 @@ public final class ClientSession {
     }
 
     void useLimits() {
-        Limits limits = client.setup.limits();
+        Limits limits = context.setup.limits();
         control.limitLife(limits.sessionLifeNanos());
         window.use(limits);
     }
 
     private void tick() {
-        long now = client.now();
-        for (InFlight sent : List.copyOf(inFlight)) {
+        long now = context.now();
+        for (SentBundle sent : List.copyOf(inFlight)) {
             if (sent.giveUpAt() <= now) {
                 inFlight.remove(sent);
                 overdue.add(sent);
@@ -596,7 +606,7 @@ public final class ClientSession {
                 if (sent.begun()) {
                     continue;
                 }
-                client.finder.unreachable(sent.connection().node(), now);
+                router.finder.unreachable(sent.connection().node(), now);
                 backoff.unanswered();
             }
         }
@@ -608,7 +618,7 @@ public final class ClientSession {
         if (late == null) {
             pump();
         } else if (control.closing) {
-            end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), client.errors.explain("the session was closed")));
+            end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), context.errors.explain("the session was closed")));
         } else if (use == Use.ON_DEMAND) {
             // All its commands have expired. One that is submitted just now continues in a new session.
             end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was not opened in time"));
@@ -622,43 +632,43 @@ public final class ClientSession {
         if (inFlight.isEmpty()) {
             window.goBack();
         }
-        Outcome.Refused refused = flow.isWaiting(this)
+        Outcome.Refused refused = flow.isWaiting(turn)
                 ? new Outcome.Refused(ErrorCode.BUSY.name(), "this client has too many bytes in flight")
                 : refusal(ErrorCode.NO_QUORUM, "no leader accepted the command in time");
         Answer.Failure busy = lastRefusal;
         String unknown =
                 "TIMEOUT: no answer in time" + (busy == null ? "" : " after " + busy.code() + ": " + busy.text());
-        delivery.deliver(window.expire(now, refused, new Outcome.Unknown(client.errors.explain(unknown))));
+        delivery.deliver(window.expire(now, refused, new Outcome.Unknown(context.errors.explain(unknown))));
     }
 
     /** Why the time has run out: a limit if a node has named one, else the given reason. */
     private Outcome.Refused refusal(ErrorCode otherwise, String message) {
         Answer.Failure busy = lastRefusal;
         if (busy == null) {
-            return client.errors.busy()
-                    ? new Outcome.Refused(ErrorCode.BUSY.name(), client.errors.explain("the connection was refused"))
-                    : new Outcome.Refused(otherwise.name(), client.errors.explain(message));
+            return context.errors.busy()
+                    ? new Outcome.Refused(ErrorCode.BUSY.name(), context.errors.explain("the connection was refused"))
+                    : new Outcome.Refused(otherwise.name(), context.errors.explain(message));
         }
         String why = busy.error() == ErrorCode.SESSION_LIMIT ? "too many sessions (SESSION_LIMIT)" : busy.text();
         if (busy.error() != ErrorCode.NO_SPACE && !control.isOpen) {
-            Limits limits = client.setup.limits();
+            Limits limits = context.setup.limits();
             why = "no session was opened (limits.sessions is " + limits.sessions() + ", limits.sessions-per-client is "
                     + limits.sessionsPerClient() + "): " + why;
         }
         ErrorCode code = busy.error() == ErrorCode.NO_SPACE ? ErrorCode.NO_SPACE : ErrorCode.BUSY;
-        return new Outcome.Refused(code.name(), client.errors.explain(why));
+        return new Outcome.Refused(code.name(), context.errors.explain(why));
     }
 
     private void rearm() {
         long next = Math.min(window.earliestDeadline(), control.nextMoment());
-        for (InFlight sent : inFlight) {
+        for (SentBundle sent : inFlight) {
             next = Math.min(next, sent.giveUpAt());
         }
         if (!backoff.isOver() && (window.hasUnsent() || goBack || control.waiting())) {
             next = Math.min(next, backoff.until());
         }
         long paced = pipeline.pacedAt(inFlight.size());
-        if (window.hasUnsent() && paced > client.now()) {
+        if (window.hasUnsent() && paced > context.now()) {
             next = Math.min(next, paced);
         }
         if (next != Long.MAX_VALUE) {
@@ -675,7 +685,8 @@ public final class ClientSession {
         inFlight.clear();
         bytesInFlight = flow.answered(bytesInFlight, inFlight);
         wakeUp.cancel();
-        client.remove(this);
+        flow.remove(turn);
+        table.remove(this);
         submissions.drain(this::enqueue);
         delivery.deliver(window.abandon(why));
         if (control.end(why)) {

@@ -18,13 +18,15 @@ public final class ClientShutdown {
     private static final long PROBE_NANOS = 100_000_000;
 
     private final ClusterClient client;
+    private final ClientContext context;
     private final long began;
     private List<ClientSession> sessions = List.of();
     private boolean probed;
 
     private ClientShutdown(ClusterClient client) {
         this.client = client;
-        this.began = client.now();
+        this.context = client.context;
+        this.began = context.now();
     }
 
     /**
@@ -48,11 +50,11 @@ public final class ClientShutdown {
 
     private CompletableFuture<Void> endSessions() {
         List<ClientSession> ending = new ArrayList<>();
-        client.loop.execute(() -> {
-            client.leaving = true;
-            sessions = client.sessions();
+        context.loop.execute(() -> {
+            client.sessions.refuseNew();
+            sessions = client.sessions.all();
             for (ClientSession session : sessions) {
-                if (session.leave(client.deadline(SESSIONS))) {
+                if (session.leave(context.deadline(SESSIONS))) {
                     ending.add(session);
                 }
             }
@@ -61,34 +63,34 @@ public final class ClientShutdown {
     }
 
     private CompletableFuture<Void> disconnect() {
-        client.loop.execute(client::closeNow);
+        context.loop.execute(client::closeNow);
         return until(() -> sessions.stream().allMatch(session -> session.delivery.isHandedOver()), FUTURES);
     }
 
     private boolean unreachable() {
-        if (client.isClosed()) {
+        if (context.isClosed()) {
             return true;
         }
-        if (!probed && client.now() - began > PROBE_NANOS) {
+        if (!probed && context.now() - began > PROBE_NANOS) {
             probed = true;
-            client.nodes().forEach(client::connection);
+            client.nodes().forEach(client.connections::to);
         }
-        return client.errors.noQuorumSince(began);
+        return context.errors.noQuorumSince(began);
     }
 
     /** Completed by the loop, because the caller may occupy the only thread for callbacks. */
     private CompletableFuture<Void> until(BooleanSupplier condition, Duration timeout) {
         CompletableFuture<Void> met = new CompletableFuture<>();
-        long deadline = client.deadline(timeout);
-        client.loop.execute(() -> check(condition, deadline, met));
+        long deadline = context.deadline(timeout);
+        context.loop.execute(() -> check(condition, deadline, met));
         return met;
     }
 
     private void check(BooleanSupplier condition, long deadline, CompletableFuture<Void> met) {
-        if (condition.getAsBoolean() || client.now() - deadline >= 0) {
+        if (condition.getAsBoolean() || context.now() - deadline >= 0) {
             met.complete(null);
         } else {
-            client.loop.schedule(CHECK_NANOS, () -> check(condition, deadline, met));
+            context.loop.schedule(CHECK_NANOS, () -> check(condition, deadline, met));
         }
     }
 }

@@ -46,11 +46,13 @@ public final class ClusterChanges {
     private static final long GRACE_NANOS = 250_000_000;
 
     private final ClusterClient client;
+    private final ClientContext context;
     private final Consumer<MemberProgress> progress;
     private final Map<Integer, Bytes> clientKeys;
 
     private ClusterChanges(ClusterClient client, Consumer<MemberProgress> progress, Map<Integer, Bytes> clientKeys) {
         this.client = client;
+        this.context = client.context;
         this.progress = progress;
         this.clientKeys = clientKeys;
     }
@@ -60,8 +62,8 @@ public final class ClusterChanges {
      * of all groups.
      */
     public static ClusterChanges through(ClusterClient client) {
-        if (client.history().group() != client.setup.group()) {
-            throw new IllegalArgumentException("group 0 decides changes, not group " + client.setup.group());
+        if (client.history().group() != client.context.setup.group()) {
+            throw new IllegalArgumentException("group 0 decides changes, not group " + client.context.setup.group());
         }
         return new ClusterChanges(client, member -> {}, Map.of());
     }
@@ -70,7 +72,7 @@ public final class ClusterChanges {
     public ClusterChanges onProgress(Consumer<MemberProgress> listener) {
         return new ClusterChanges(
                 client,
-                member -> client.deliver(() -> UserCode.run("A listener for progress", () -> listener.accept(member))),
+                member -> context.deliver(() -> UserCode.run("A listener for progress", () -> listener.accept(member))),
                 clientKeys);
     }
 
@@ -89,13 +91,14 @@ public final class ClusterChanges {
      * not fail for members that do not answer.
      */
     public CompletableFuture<Long> refresh(Duration timeout) {
-        return within(timeout, () -> refreshed(client.deadline(timeout)));
+        return within(timeout, () -> refreshed(context.deadline(timeout)));
     }
 
     private CompletableFuture<Long> refreshed(long deadline) {
-        long began = client.now();
+        long began = context.now();
         EpochHistory history = client.history();
-        return new Poll<StatusReply>(client, Survey.numbers(history.roster().members()))
+        return new Poll<StatusReply>(
+                        context.loop, Survey.numbers(history.roster().members()))
                 .ask(
                         client.follower()::refresh,
                         seen -> client.history() != history || Survey.isQuorum(history.roster(), seen.keySet()),
@@ -119,23 +122,23 @@ public final class ClusterChanges {
     /** The newest configuration that a member can prove. In epoch 0 it is what the files of the nodes say. */
     public CompletableFuture<Configuration> configuration(Duration timeout) {
         return within(
-                timeout, () -> answered(GRACE_NANOS, client.deadline(timeout)).thenApply(Survey::configuration));
+                timeout, () -> answered(GRACE_NANOS, context.deadline(timeout)).thenApply(Survey::configuration));
     }
 
     /** Voters and learners, also those that do not answer. Fails only if none does. */
     public CompletableFuture<List<MemberProgress>> members(Duration timeout) {
-        return within(timeout, () -> answered(patience(timeout), client.deadline(timeout))
+        return within(timeout, () -> answered(patience(timeout), context.deadline(timeout))
                 .thenApply(survey ->
                         survey.roster().members().stream().map(survey::progress).toList()));
     }
 
     /** How long to wait for further reports after those of a quorum, where each member counts. */
     private long patience(Duration timeout) {
-        return Math.min(client.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
+        return Math.min(context.setup.timeouts().attempt(), Durations.nanos(timeout)) / 2;
     }
 
     private CompletableFuture<Survey> answered(long graceNanos, long deadline) {
-        long began = client.now();
+        long began = context.now();
         return Survey.take(client, graceNanos).thenCompose(survey -> {
             if (survey.reports().size() < survey.roster().oneCorrect() && mayBeSlow(began, deadline)) {
                 return paused().thenCompose(over -> answered(graceNanos, deadline));
@@ -150,14 +153,15 @@ public final class ClusterChanges {
     /** Members that refuse at once must not be asked in a tight loop. */
     private CompletableFuture<Boolean> paused() {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
-        client.loop.schedule(client.setup.timeouts().longestBackoff(), () -> over.complete(true));
+        context.loop.schedule(context.setup.timeouts().longestBackoff(), () -> over.complete(true));
         return over;
     }
 
     /** Whether an attempt has timed out, and there is time for another. Dead members refuse a connection. */
     private boolean mayBeSlow(long began, long deadline) {
-        long attempt = client.setup.timeouts().attempt();
-        return (client.now() - began >= attempt || client.errors.someDialHangs()) && deadline - client.now() > attempt;
+        long attempt = context.setup.timeouts().attempt();
+        return (context.now() - began >= attempt || context.errors.someDialHangs())
+                && deadline - context.now() > attempt;
     }
 
     /**
@@ -170,14 +174,14 @@ public final class ClusterChanges {
 
     private CompletableFuture<Configuration> change(
             BiFunction<Configuration, Survey, Configuration> edit, Duration timeout) {
-        long deadline = client.deadline(timeout);
+        long deadline = context.deadline(timeout);
         FirstMove steps = new FirstMove((next, survey) -> completed(next, edit.apply(next, survey), survey.history()));
         CompletableFuture<Configuration> first = run(timeout, steps);
         CompletableFuture<Configuration> result = new CompletableFuture<>();
         Futures.whenDone(result, () -> first.cancel(false));
         Futures.whenDone(first, () -> {
             CompletableFuture<Configuration> last = steps.isDeferred() && !first.isCompletedExceptionally()
-                    ? change(edit, Duration.ofNanos(Math.max(1, deadline - client.now())))
+                    ? change(edit, Duration.ofNanos(Math.max(1, deadline - context.now())))
                     : first;
             Futures.whenDone(result, () -> last.cancel(false));
             pass(last, result, Runnable::run);
@@ -269,8 +273,8 @@ public final class ClusterChanges {
 
     /** The node draws a new key and changes to it. The private key does not leave the node. */
     public CompletableFuture<Configuration> rotateKey(int node, Duration timeout) {
-        long deadline = client.deadline(timeout);
-        CompletableFuture<Bytes> drawn = within(timeout, () -> answered(GRACE_NANOS, client.deadline(timeout))
+        long deadline = context.deadline(timeout);
+        CompletableFuture<Bytes> drawn = within(timeout, () -> answered(GRACE_NANOS, context.deadline(timeout))
                 .thenCompose(survey -> {
                     member(survey.configuration(), node);
                     // The node may be slower than the quorum, or of a release that closes the connection.
@@ -282,7 +286,7 @@ public final class ClusterChanges {
                 drawn,
                 drawn.thenCompose(key -> change(
                         next -> next.withMember(member(next, node).withKey(key)),
-                        Duration.ofNanos(deadline - client.now()))));
+                        Duration.ofNanos(deadline - context.now()))));
     }
 
     private static Bytes newKey(int node, Messages.Answer.@Nullable AdminAnswer answer, @Nullable Throwable failure) {
@@ -350,7 +354,7 @@ public final class ClusterChanges {
         if (secret == null || !next.roster().byzantine()) {
             return next;
         }
-        if (secret.key().equals(client.setup.clientKey())) {
+        if (secret.key().equals(context.setup.clientKey())) {
             throw new IllegalArgumentException(
                     "the switch to pbft revokes the secret, because every member has it. Add an"
                             + " administrator (`concordat client add --role admin --out DIR`), keep a copy of DIR on"
@@ -383,7 +387,7 @@ public final class ClusterChanges {
     /** Only the nodes know their heaps, so the present limits are tried first. */
     private CompletableFuture<Configuration> adding(
             BiFunction<Configuration, Survey, Configuration> add, Duration timeout) {
-        long deadline = client.deadline(timeout);
+        long deadline = context.deadline(timeout);
         CompletableFuture<Configuration> asItIs = change(add, timeout);
         return Futures.cancelling(asItIs, asItIs.exceptionallyCompose(failure -> {
             if (!(Futures.cause(failure) instanceof ClientException refused
@@ -394,7 +398,7 @@ public final class ClusterChanges {
             return change(
                     (next, survey) -> GroupLimits.dividedAmong(
                             add.apply(next, survey), next.groups().size()),
-                    Duration.ofNanos(deadline - client.now()));
+                    Duration.ofNanos(deadline - context.now()));
         }));
     }
 
@@ -455,7 +459,7 @@ public final class ClusterChanges {
      * if one runs a release that cannot change.
      */
     public CompletableFuture<UpgradePlan> planUpgrade(Duration timeout) {
-        return within(timeout, () -> answered(patience(timeout), client.deadline(timeout))
+        return within(timeout, () -> answered(patience(timeout), context.deadline(timeout))
                 .thenApply(CommonVersions::plan));
     }
 
@@ -471,20 +475,20 @@ public final class ClusterChanges {
 
     /** Names each revision or version that {@link #upgrade} cannot activate, and the answering voters that lack it. */
     public CompletableFuture<List<String>> heldBack(Duration timeout) {
-        return within(timeout, () -> answered(GRACE_NANOS, client.deadline(timeout))
+        return within(timeout, () -> answered(GRACE_NANOS, context.deadline(timeout))
                 .thenApply(survey -> new CommonVersions(survey).heldBack(survey.configuration())));
     }
 
     private CompletableFuture<Configuration> run(Duration timeout, RunningChange.Edit edit) {
-        long deadline = client.deadline(timeout);
+        long deadline = context.deadline(timeout);
         return onLoop(ErrorCode.TIMEOUT, result -> new RunningChange(client, edit, deadline, progress, result).start());
     }
 
     private <T> CompletableFuture<T> within(Duration timeout, Supplier<CompletableFuture<T>> question) {
         return onLoop(ErrorCode.NO_QUORUM, result -> {
             Runnable late = () -> result.completeExceptionally(new ClientException(
-                    ErrorCode.NO_QUORUM, client.errors.explain("too few members answered in time")));
-            Futures.whenDone(result, client.loop.schedule(Durations.nanos(timeout), late)::cancel);
+                    ErrorCode.NO_QUORUM, context.errors.explain("too few members answered in time")));
+            Futures.whenDone(result, context.loop.schedule(Durations.nanos(timeout), late)::cancel);
             pass(question.get(), result, Runnable::run);
         });
     }
@@ -493,21 +497,21 @@ public final class ClusterChanges {
     private <T> CompletableFuture<T> onLoop(ErrorCode ifClosed, Consumer<CompletableFuture<T>> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         CompletableFuture<T> delivered = new CompletableFuture<>();
-        pass(result, delivered, client::deliver);
+        pass(result, delivered, context::deliver);
         // Timers end with the client.
         client.services.add(
                 () -> {
-                    client.deliver(() ->
+                    context.deliver(() ->
                             delivered.completeExceptionally(new ClientException(ifClosed, "the client was closed")));
                     return CompletableFuture.completedFuture(null);
                 },
                 delivered);
         Futures.whenDone(delivered, () -> {
             if (!result.isDone()) {
-                client.loop.execute(() -> result.cancel(false));
+                context.loop.execute(() -> result.cancel(false));
             }
         });
-        client.loop.execute(() -> work.accept(result));
+        context.loop.execute(() -> work.accept(result));
         return delivered;
     }
 

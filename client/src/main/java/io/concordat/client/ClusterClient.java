@@ -1,7 +1,6 @@
 package io.concordat.client;
 
 import io.concordat.api.Outcome;
-import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
@@ -10,7 +9,6 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.client.Messages.Answer;
-import io.concordat.client.QuorumConnection.MemberDialer;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
@@ -19,21 +17,15 @@ import io.concordat.client.internal.UserCode;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.HostRuntime;
-import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -52,22 +44,15 @@ public final class ClusterClient implements AutoCloseable {
     /** More than a frame adds to its query. */
     private static final int QUERY_OVERHEAD = 64;
 
-    /** With the voters, the limits and the reply rule of {@link #epoch}. */
-    volatile ClientSetup setup;
-
-    final Loop loop;
-    final Clock clock;
-    final RandomSource random;
-    final LeaderFinder finder;
-    final FlowControl flow;
-    final ConnectionErrors errors;
+    final ClientContext context;
+    final NodeConnections connections;
+    final Router router;
+    final LimitsRefresh refresh;
+    final SessionTable sessions;
     final CloseHooks services = new CloseHooks();
-    private final SortedMap<Integer, Connection> connections = new TreeMap<>();
     private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
-    private final Map<Bytes, ClientSession> sessions = new LinkedHashMap<>();
     private final IdempotentRequests calls;
     private final UnorderedReads reads;
-    private @Nullable MemberDialer members;
     private final @Nullable KnownEpochs known;
     private final @Nullable EpochFollower follower;
     private final Runnable stopListening;
@@ -76,16 +61,6 @@ public final class ClusterClient implements AutoCloseable {
     private volatile long reachedEpoch;
 
     private final WakeUp wakeUp;
-    private CompletableFuture<Void> refreshing = CompletableFuture.completedFuture(null);
-    /** The newest log index that enough nodes have confirmed. */
-    private long provedIndex;
-
-    /** The same answers would close the connections again, before the members have told their limits. */
-    private boolean holdsRequests;
-
-    private boolean closed;
-    /** The client is about to close, so it opens no further session. */
-    boolean leaving;
 
     /** Starts a loop. Nodes are dialled at the first request. This client keeps the members of {@code setup}. */
     public ClusterClient(ClientSetup setup) {
@@ -110,20 +85,19 @@ public final class ClusterClient implements AutoCloseable {
             this.epoch = history.epoch();
             this.reachedEpoch = Math.max(0, epoch - 1);
         }
-        this.setup = setup;
-        this.loop = setup.runtime().newLastingLoop("client");
-        this.clock = setup.runtime().clock();
-        this.random = setup.runtime().random().split();
-        this.finder = new LeaderFinder(setup.nodes(), setup.timeouts(), random.split());
-        this.flow = new FlowControl(loop, setup.limits());
-        this.errors = new ConnectionErrors(setup, known);
-        this.wakeUp = new WakeUp(loop, clock, this::pump);
-        this.calls = new IdempotentRequests(this, new Backoff(setup.timeouts().firstBackoff(), random));
-        this.reads = new UnorderedReads(this, calls);
-        this.members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
-        Backoff pauses = new Backoff(setup.timeouts().firstBackoff(), random);
-        this.follower = known == null ? null : new EpochFollower(known, new AskedNodes(), loop, clock, pauses);
-        this.stopListening = known == null ? () -> {} : known.listen(longer -> loop.execute(this::enterNewestEpoch));
+        this.context = new ClientContext(setup, known);
+        this.wakeUp = new WakeUp(context.loop, context.clock, this::pump);
+        this.connections = new NodeConnections(context, new ConnectionEvents());
+        Backoff pauses = new Backoff(setup.timeouts().firstBackoff(), context.random);
+        this.follower =
+                known == null ? null : new EpochFollower(known, new AskedNodes(), context.loop, context.clock, pauses);
+        this.router = new Router(context, connections, follower, wakeUp);
+        this.refresh = new LimitsRefresh(context, follower);
+        this.sessions = new SessionTable(context, router, refresh);
+        this.calls = new IdempotentRequests(context, router, connections);
+        this.reads = new UnorderedReads(context, router, connections, calls);
+        this.stopListening =
+                known == null ? () -> {} : known.listen(longer -> context.loop.execute(this::enterNewestEpoch));
     }
 
     private static ClientSetup setupIn(ClientSetup earlier, KnownEpochs known, EpochHistory history) {
@@ -152,30 +126,9 @@ public final class ClusterClient implements AutoCloseable {
         return known().listen(longer -> {
             Configuration configuration = longer.configuration();
             if (configuration != null) {
-                deliver(() -> UserCode.run("A listener for epochs", () -> listener.accept(configuration)));
+                context.deliver(() -> UserCode.run("A listener for epochs", () -> listener.accept(configuration)));
             }
         })::run;
-    }
-
-    boolean followsEpochs() {
-        return known != null;
-    }
-
-    /**
-     * Asks the members for later epochs, before a limit refuses or shortens something: a client may have old files,
-     * and an idle client hears of no change. Completes normally within one attempt. Runs and completes on the loop.
-     */
-    CompletableFuture<Void> refreshLimits() {
-        if (follower != null && !closed && refreshing.isDone()) {
-            // A further task of the loop, so that it runs after the one that enters a new epoch.
-            refreshing = follower.refreshAll(setup.timeouts().attempt()).thenRunAsync(() -> {}, loop);
-        }
-        return refreshing;
-    }
-
-    /** Runs {@code task} on the loop, after {@link #refreshLimits} if the request {@code exceedsLimit}. */
-    void withLimits(boolean exceedsLimit, Runnable task) {
-        loop.execute(exceedsLimit ? () -> Futures.whenDone(refreshLimits(), task) : task);
     }
 
     KnownEpochs known() {
@@ -231,7 +184,8 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Returns at once. The session tries to open for as long as commands wait for it. */
     ClientSession startSession(Duration timeToLive, ClientSession.Listener listener, ClientSession.Use use) {
-        return startSession(null, timeToLive, Duration.ofNanos(setup.timeouts().attempt()), listener, use);
+        return startSession(
+                null, timeToLive, Duration.ofNanos(context.setup.timeouts().attempt()), listener, use);
     }
 
     private ClientSession startSession(
@@ -240,23 +194,8 @@ public final class ClusterClient implements AutoCloseable {
             Duration timeout,
             ClientSession.Listener listener,
             ClientSession.Use use) {
-        long life = Durations.nanos(timeToLive);
-        ClientSession session = new ClientSession(this, life, deadline(timeout), listener, use);
-        withLimits(life > setup.limits().sessionLifeNanos(), () -> {
-            if (closed || leaving) {
-                session.end(new Outcome.Refused(ErrorCode.NO_QUORUM.name(), "the client is closed"));
-            } else if (!session.hasEnded()) {
-                start(session, nonce);
-                session.pump();
-            }
-        });
-        return session;
-    }
-
-    private void start(ClientSession session, @Nullable Bytes given) {
-        Bytes nonce = given == null ? Bundle.nonce(provedIndex, random.nextLong()) : given;
-        sessions.put(session.start(nonce, given != null), session);
-        session.useLimits();
+        return sessions.start(
+                nonce, new ClientSession.Terms(Durations.nanos(timeToLive), context.deadline(timeout), listener, use));
     }
 
     /**
@@ -273,33 +212,33 @@ public final class ClusterClient implements AutoCloseable {
      * Duration)}.
      */
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
-        if (node != 0 && !setup.replies().everyMember()) {
+        if (node != 0 && !context.setup.replies().everyMember()) {
             mustKnow(node);
         }
-        long by = deadline(timeout);
-        int longest = setup.replies().everyMember()
-                ? setup.limits().bundleBytes()
-                : setup.limits().clientFrameBytes() - QUERY_OVERHEAD;
+        long by = context.deadline(timeout);
+        int longest = context.setup.replies().everyMember()
+                ? context.setup.limits().bundleBytes()
+                : context.setup.limits().clientFrameBytes() - QUERY_OVERHEAD;
         if (known == null || query.length() <= longest) {
             return queryBy(query, node, by);
         }
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
-        withLimits(true, () -> deliver(() -> refreshed.complete(null)));
+        refresh.before(true, () -> context.deliver(() -> refreshed.complete(null)));
         return refreshed.thenCompose(done -> queryBy(query, node, by));
     }
 
     private CompletableFuture<Outcome> queryBy(Bytes query, int node, long by) {
-        if (setup.replies().everyMember() && query.length() > setup.limits().bundleBytes()) {
+        if (context.setup.replies().everyMember()
+                && query.length() > context.setup.limits().bundleBytes()) {
             return CompletableFuture.completedFuture(new Outcome.Refused(
                     ErrorCode.MALFORMED.name(),
                     "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
-                            + setup.limits().bundleBytes()));
+                            + context.setup.limits().bundleBytes()));
         }
-        IdempotentRequests.FrameFactory question = id -> members == null
-                ? Messages.query(setup.group(), id, query, timeoutMillis(by), node != 0)
-                : Messages.ordered(this, id, query, timeoutMillis(by));
+        IdempotentRequests.FrameFactory question =
+                id -> router.routing().query(id, query, node, context.timeoutMillis(by));
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        loop.execute(() -> reads.ask(query, new IdempotentRequests.Request(node, by, question, false), answer));
+        context.loop.execute(() -> reads.ask(query, new IdempotentRequests.Request(node, by, question, false), answer));
         return outcome(answer);
     }
 
@@ -332,7 +271,10 @@ public final class ClusterClient implements AutoCloseable {
     public CompletableFuture<StatusReply> status(int node, long atIndex, Duration wait, Duration timeout) {
         mustKnow(node);
         int waitMillis = (int) Math.min(Integer.MAX_VALUE, Durations.nanos(wait) / 1_000_000);
-        return ask(node, deadline(timeout), id -> Messages.status(setup.group(), id, atIndex, waitMillis))
+        return ask(
+                        node,
+                        context.deadline(timeout),
+                        id -> Messages.status(context.setup.group(), id, atIndex, waitMillis))
                 .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
     }
 
@@ -343,7 +285,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** By how much a deadline in cluster time may come early, besides the drift between clocks: {@link ReplyRule}. */
     public long surplusNanos() {
-        return setup.replies().surplusNanos();
+        return context.setup.replies().surplusNanos();
     }
 
     LongSupplier surplusFromNow() {
@@ -356,35 +298,35 @@ public final class ClusterClient implements AutoCloseable {
      * change, so count on {@link ClientSession#timeToLive} only.
      */
     public Duration longestSession() {
-        return Duration.ofNanos(setup.limits().sessionLifeNanos());
+        return Duration.ofNanos(context.setup.limits().sessionLifeNanos());
     }
 
     /** How many BUSY answers this client has received. */
     public long busyAnswers() {
-        return flow.busyAnswers();
+        return context.flow.busyAnswers();
     }
 
     /** The clock and threads of this client, for services built on it. */
     public HostRuntime runtime() {
-        return setup.runtime();
+        return context.setup.runtime();
     }
 
     /** The executor that completes futures and calls listeners. */
     public Executor callbacks() {
-        return setup.callbacks();
+        return context.setup.callbacks();
     }
 
     /** The voters of the newest known epoch. */
     public List<Integer> nodes() {
         return epoch() == 0
-                ? setup.nodes()
+                ? context.setup.nodes()
                 : history().roster().voters().stream().map(ClusterMember::node).toList();
     }
 
     /** The voters and the learners of the newest known epoch. */
     public List<Integer> allMembers() {
         return epoch() == 0
-                ? setup.nodes()
+                ? context.setup.nodes()
                 : history().roster().members().stream().map(ClusterMember::node).toList();
     }
 
@@ -395,30 +337,22 @@ public final class ClusterClient implements AutoCloseable {
     @Override
     public void close() {
         CompletableFuture<Void> unused = services.run();
-        loop.execute(this::closeNow);
+        context.loop.execute(this::closeNow);
     }
 
     void closeNow() {
-        if (!closed) {
-            closed = true;
+        if (!context.isClosed()) {
+            context.markClosed();
             stopListening.run();
             endAll(ErrorCode.NO_QUORUM, "the client was closed");
-            List.copyOf(connections.values()).forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
+            connections.all().forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
             wakeUp.cancel();
-            setup.dialer().close();
+            context.setup.dialer().close();
         }
     }
 
-    boolean isClosed() {
-        return closed;
-    }
-
-    List<ClientSession> sessions() {
-        return List.copyOf(sessions.values());
-    }
-
     private void endAll(ErrorCode code, String why) {
-        List.copyOf(sessions.values()).forEach(session -> session.end(new Outcome.Refused(code.name(), why)));
+        sessions.all().forEach(session -> session.end(new Outcome.Refused(code.name(), why)));
         reads.orderAll();
         calls.close(code, why);
     }
@@ -429,19 +363,20 @@ public final class ClusterClient implements AutoCloseable {
 
     CompletableFuture<Answer> ask(IdempotentRequests.Request request) {
         CompletableFuture<Answer> result = new CompletableFuture<>();
-        loop.execute(() -> calls.ask(request, result));
+        context.loop.execute(() -> calls.ask(request, result));
         return result;
     }
 
     /** One attempt at one node, for the client itself. It completes on the loop. */
     CompletableFuture<Answer> askOnce(int node, IdempotentRequests.FrameFactory question) {
-        return ask(new IdempotentRequests.Request(node, now() + setup.timeouts().attempt(), question, true));
+        return ask(new IdempotentRequests.Request(
+                node, context.now() + context.setup.timeouts().attempt(), question, true));
     }
 
     /** One of {@link NodeOperations}, as {@link #askOnce}. */
     CompletableFuture<Answer.AdminAnswer> operation(int node, int operation, Bytes question) {
         return Futures.map(
-                askOnce(node, id -> Messages.operation(setup.group(), id, operation, question)),
+                askOnce(node, id -> Messages.operation(context.setup.group(), id, operation, question)),
                 Answer.AdminAnswer.class::cast);
     }
 
@@ -449,7 +384,7 @@ public final class ClusterClient implements AutoCloseable {
         @Override
         public CompletableFuture<StatusReply> status(int node) {
             // This index is never reached, so the node does not hash its state.
-            return askOnce(node, id -> Messages.status(setup.group(), id, Long.MAX_VALUE, 0))
+            return askOnce(node, id -> Messages.status(context.setup.group(), id, Long.MAX_VALUE, 0))
                     .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
         }
 
@@ -464,180 +399,88 @@ public final class ClusterClient implements AutoCloseable {
 
         @Override
         public void unproved(int node, String why) {
-            errors.failed(node, ErrorCode.WRONG_CONFIGURATION, why);
+            context.errors.failed(node, ErrorCode.WRONG_CONFIGURATION, why);
         }
     }
 
-    // Package-private methods run on the loop, except deadline() and deliver().
-
-    long now() {
-        return clock.monotonicNanos();
-    }
-
-    long deadline(Duration timeout) {
-        return now() + Durations.nanos(timeout);
-    }
-
-    /** At least 1, because 0 means that no timeout is given. */
-    int timeoutMillis(long deadline) {
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (deadline - now()) / 1_000_000));
-    }
-
-    Bundle.Identity identity(Bytes session) {
-        return new Bundle.Identity(setup.cluster(), setup.group(), session, setup.clientKey());
-    }
-
-    Bytes sign(Bytes signedBytes) {
-        return setup.signer() == null ? Bytes.EMPTY : setup.signer().sign(signedBytes);
-    }
-
-    /** Runs callbacks outside the loop. */
-    void deliver(Runnable completions) {
-        try {
-            setup.callbacks().execute(completions);
-        } catch (RejectedExecutionException closed) {
-            // The executor was shut down. The future must still complete.
-            completions.run();
-        }
-    }
-
-    /** A connection to the presumed leader, or null while there is none. Sessions are pumped when there is one. */
-    @Nullable
-    Connection leader() {
-        if (holdsRequests) {
-            return null;
-        }
-        if (follower != null) {
-            follower.waiting();
-        }
-        if (now() < finder.readyAt()) {
-            wakeUp.by(finder.readyAt());
-            return null;
-        }
-        if (members != null) {
-            return members.connection();
-        }
-        return connection(finder.candidate());
-    }
-
-    /** An open connection to {@code node}. Returns null after dialling a new one. */
-    @Nullable
-    Connection connection(int node) {
-        Connection existing = connections.get(node);
-        if (existing != null) {
-            return existing.open() ? existing : null;
-        }
-        Connection dialled = new Connection(node, this);
-        connections.put(node, dialled);
-        setup.dialer().dial(node, dialled);
-        loop.schedule(setup.timeouts().attempt() * (errors.startsSlowly() ? 3 : 1), () -> {
-            if (!dialled.open()) {
-                if (dialled.equals(connections.get(node))) {
-                    errors.dialTimedOut();
-                }
-                dialled.drop(
-                        ErrorCode.CONNECTION_LOST.name(), "node " + node + " has not accepted the connection in time");
-            }
-        });
-        return null;
-    }
-
-    boolean isConnected(int node) {
-        Connection existing = connections.get(node);
-        return existing != null && existing.open();
-    }
-
-    int unorderedReads() {
-        return reads.size();
-    }
-
-    void pumpBy(long moment) {
-        wakeUp.by(moment);
-    }
-
-    void pumpLater() {
-        wakeUp.by(Math.max(now(), finder.readyAt()));
-    }
+    // The rest runs on the loop.
 
     private void pump() {
-        if (!closed) {
-            List.copyOf(sessions.values()).forEach(ClientSession::pump);
+        if (!context.isClosed()) {
+            sessions.all().forEach(ClientSession::pump);
             calls.pump();
-            if (members != null && !sessions.isEmpty()) {
-                // Idle sessions need all members too, for their events.
-                members.connection();
+            if (!sessions.isEmpty()) {
+                router.routing().keepConnected();
             }
         }
     }
 
-    void openAnother(ClientSession session, long index) {
-        provedIndex = Math.max(provedIndex, index);
-        if (session.control.resumes) {
-            session.end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session has ended"));
-            return;
+    private final class ConnectionEvents implements NodeConnection.Events {
+        @Override
+        public void opened(NodeConnection connection) {
+            rejections.remove(connection.node());
+            context.errors.opened(connection.node());
+            if (router.routing().opened(connection.node())) {
+                sessions.all().forEach(session -> session.connectionLost(connection));
+            }
+            pump();
         }
-        sessions.remove(session.id);
-        start(session, null);
-    }
 
-    void openAnotherFromTheStart(ClientSession session) {
-        provedIndex = 0;
-        openAnother(session, 0);
-    }
+        @Override
+        public void answered(NodeConnection connection, Answer answer, long named) {
+            if (follower == null) {
+                // In a later epoch these voters may be no quorum.
+                boolean foreign = named != epoch && router.routing().isUnordered(answer);
+                count(connection, foreign ? Objects.requireNonNull(answer.outdated()) : answer);
+                return;
+            }
+            if (named > epoch && epoch() > epoch) {
+                enterNewestEpoch();
+            }
+            follower.named(connection.node(), named);
+            if (answer instanceof Answer.OwnStatement) {
+                accepted(connection, answer);
+            } else if (named > epoch) {
+                // All else is sent again when the epoch is verified.
+                connection.missedEvents |= answer instanceof Answer.SessionEvents;
+            } else if (context.setup.nodes().contains(connection.node())) {
+                answeredByVoter(connection, answer, named == epoch);
+            }
+        }
 
-    void remove(ClientSession session) {
-        flow.remove(session);
-        sessions.remove(session.id);
-    }
-
-    void opened(Connection connection) {
-        rejections.remove(connection.node());
-        errors.opened(connection.node());
-        if (members != null && setup.nodes().contains(connection.node())) {
-            members.opened(connection.node());
-            // The new connection has not carried the sessions yet: they must identify themselves on it.
-            List.copyOf(sessions.values()).forEach(session -> session.connectionLost(connection));
+        @Override
+        public void lost(NodeConnection connection, String code, String message) {
+            connections.remove(connection);
+            if (context.isClosed()) {
+                return;
+            }
+            ErrorCode error = ErrorCode.of(code).orElse(ErrorCode.CONNECTION_LOST);
+            context.errors.failed(connection.node(), error, message);
+            // Each refused connection costs a full node a handshake.
+            ClientSetup.Timeouts timeouts = context.setup.timeouts();
+            long longestPause = error == ErrorCode.BUSY ? timeouts.busyBackoff() : timeouts.longestBackoff();
+            router.routing().lost(connection.node(), longestPause);
+            calls.lost(connection.node(), connection, error, message);
+            reads.lost(connection.node());
+            if (connection.wasOpened()) {
+                sessions.all().forEach(session -> session.connectionLost(connection));
+            }
+            if (error.outcome() == ErrorCode.Outcome.REFUSED && !error.retryable()) {
+                rejections.put(connection.node(), new Rejection(error, message));
+            }
+            endIfRejected();
+            router.pumpLater();
         }
-        pump();
-    }
-
-    /** Called at most once for a connection, also if it never opened. */
-    void lost(Connection connection, String code, String message) {
-        connections.remove(connection.node(), connection);
-        if (closed) {
-            return;
-        }
-        ErrorCode error = ErrorCode.of(code).orElse(ErrorCode.CONNECTION_LOST);
-        errors.failed(connection.node(), error, message);
-        // Each refused connection costs a full node a handshake.
-        long longestPause = error == ErrorCode.BUSY
-                ? setup.timeouts().busyBackoff()
-                : setup.timeouts().longestBackoff();
-        if (members == null) {
-            finder.unreachable(connection.node(), now(), longestPause);
-        } else if (setup.nodes().contains(connection.node())) {
-            members.lost(connection.node(), longestPause);
-        }
-        calls.lost(connection.node(), connection, error, message);
-        reads.lost(connection.node());
-        if (connection.wasOpened()) {
-            sessions().forEach(session -> session.connectionLost(connection));
-        }
-        if (error.outcome() == ErrorCode.Outcome.REFUSED && !error.retryable()) {
-            rejections.put(connection.node(), new Rejection(error, message));
-        }
-        endIfRejected();
-        pumpLater();
     }
 
     private record Rejection(ErrorCode code, String message) {}
 
     /** If a quorum rejects this client and the other voters are down, callers get the reason now, not a timeout. */
     private void endIfRejected() {
-        rejections.keySet().retainAll(setup.nodes());
-        int voters = setup.nodes().size();
+        rejections.keySet().retainAll(context.setup.nodes());
+        int voters = context.setup.nodes().size();
         if (rejections.size() == voters
-                || (rejections.size() >= voters - setup.toleratedFaults() && errors.allFailed())) {
+                || (rejections.size() >= voters - context.setup.toleratedFaults() && context.errors.allFailed())) {
             Rejection first = rejections.values().iterator().next();
             if (known != null && first.code == ErrorCode.MALFORMED) {
                 endUnlessLimitsChanged(first);
@@ -645,19 +488,20 @@ public final class ClusterClient implements AutoCloseable {
             }
             boolean revocable = known != null && first.code == ErrorCode.WRONG_IDENTITY;
             String cause = revocable ? "; if this client's key was revoked, ask an administrator for a new one" : "";
-            endAll(first.code, errors.withAdvice(first.message + cause));
+            endAll(first.code, context.errors.withAdvice(first.message + cause));
         }
     }
 
     /** Answers that are too long for this client may be within the limits of a later epoch. */
     private void endUnlessLimitsChanged(Rejection why) {
-        if (!holdsRequests) {
-            holdsRequests = true;
+        if (!router.holds()) {
+            // The same answers would close the connections again, before the members have told their limits.
+            router.hold(true);
             EpochHistory before = history();
-            Futures.whenDone(refreshLimits(), () -> {
-                holdsRequests = false;
+            Futures.whenDone(refresh.run(), () -> {
+                router.hold(false);
                 if (history() == before) {
-                    endAll(why.code, errors.withAdvice(why.message));
+                    endAll(why.code, context.errors.withAdvice(why.message));
                 }
                 pump();
             });
@@ -666,66 +510,36 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Runs after {@link #known} has grown. */
     private void enterNewestEpoch() {
-        if (known == null || closed) {
+        if (known == null || context.isClosed()) {
             return;
         }
         EpochHistory history = known.history();
-        setup = setupIn(setup, known, history);
-        flow.use(setup.limits());
+        context.setup = setupIn(context.setup, known, history);
+        context.flow.use(context.setup.limits());
         if (history.epoch() == epoch) {
-            sessions().forEach(ClientSession::useLimits);
+            sessions.all().forEach(ClientSession::useLimits);
             return;
         }
         epoch = history.epoch();
         reachedEpoch = Math.max(reachedEpoch, epoch - 1);
-        if (members != null) {
-            members.stop();
-        }
-        // Answers of the old epoch are discarded with its quorum connection, so they never count with new ones.
-        members = setup.replies().everyMember() ? new MemberDialer(this, connections) : null;
-        errors.use(setup);
+        router.epochBegan(history.into(epoch).handover().ready().keySet());
+        context.errors.use(context.setup);
         rejections.clear();
-        finder.restart(setup.nodes(), history.into(epoch).handover().ready().keySet(), now());
         calls.epochBegan();
         reads.orderAll();
-        sessions().forEach(ClientSession::epochBegan);
-        for (Connection connection : List.copyOf(connections.values())) {
+        sessions.all().forEach(ClientSession::epochBegan);
+        for (NodeConnection connection : connections.all()) {
             if (history.roster().member(connection.node()).isEmpty()) {
                 connection.drop(ErrorCode.NO_SUCH_NODE.name(), "node " + connection.node() + " is no longer a member");
             } else if (connection.missedEvents) {
                 connection.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
-                if (members == null && setup.nodes().contains(connection.node())) {
-                    // Under Raft only the leader sends events.
-                    finder.leads(connection.node());
-                }
+                router.routing().sentEvents(connection.node());
             }
         }
         pump();
     }
 
-    /** {@code named}: the epoch in which the node says that it has given the answer. */
-    void answered(Connection connection, Answer answer, long named) {
-        if (follower == null) {
-            // In a later epoch these voters may be no quorum.
-            boolean foreign = named != epoch && isUnordered(answer);
-            count(connection, foreign ? Objects.requireNonNull(answer.outdated()) : answer);
-            return;
-        }
-        if (named > epoch && epoch() > epoch) {
-            enterNewestEpoch();
-        }
-        follower.named(connection.node(), named);
-        if (answer instanceof Answer.OwnStatement) {
-            accepted(connection, answer);
-        } else if (named > epoch) {
-            // All else is sent again when the epoch is verified.
-            connection.missedEvents |= answer instanceof Answer.SessionEvents;
-        } else if (setup.nodes().contains(connection.node())) {
-            answeredByVoter(connection, answer, named == epoch);
-        }
-    }
-
-    private void answeredByVoter(Connection connection, Answer answer, boolean inThisEpoch) {
+    private void answeredByVoter(NodeConnection connection, Answer answer, boolean inThisEpoch) {
         if (!inThisEpoch) {
             // Under the rule of an earlier epoch, one member or a retired key could make a result.
             Answer again = answer.outdated();
@@ -737,32 +551,28 @@ public final class ClusterClient implements AutoCloseable {
         if (answer.refusal() != null && connection.refusedIn < epoch) {
             // The node may have entered the epoch after the sessions identified themselves.
             connection.refusedIn = epoch;
-            sessions.values().forEach(ClientSession::identify);
-            pumpLater();
+            sessions.all().forEach(ClientSession::identify);
+            router.pumpLater();
         }
         count(connection, answer);
     }
 
     private void count(Connection connection, Answer answer) {
-        if (members == null || answer instanceof Answer.OwnStatement) {
+        Routing routing = router.routing();
+        if (answer instanceof Answer.OwnStatement) {
             accepted(connection, answer);
-        } else if (isUnordered(answer)) {
-            if (reads.answered(connection.node(), (Answer.QueryAnswer) answer)) {
-                served();
-            }
-        } else if (answer instanceof Answer.Named || isExpected(answer)) {
-            members.quorum().received(connection.node(), answer).forEach(a -> accepted(members.quorum(), a));
+        } else if (!routing.isUnordered(answer)) {
+            routing.received(connection, answer, this::isAwaited, this::accepted);
+        } else if (reads.answered(connection.node(), (Answer.QueryAnswer) answer)) {
+            served();
         }
     }
 
-    /** Such an answer may be stale at a correct member, so it must never count among f+1. */
-    private boolean isUnordered(Answer answer) {
-        return members != null && answer instanceof Answer.QueryAnswer query && !query.ordered();
-    }
-
-    /** Only answers that a session waits for are stored, so that a Byzantine node cannot fill the memory. */
-    private boolean isExpected(Answer answer) {
-        ClientSession session = sessions.get(answer.session());
+    private boolean isAwaited(Answer answer) {
+        if (answer instanceof Answer.Named) {
+            return true;
+        }
+        ClientSession session = sessions.find(answer.session());
         return session != null && session.expects(answer);
     }
 
@@ -783,7 +593,7 @@ public final class ClusterClient implements AutoCloseable {
         if (answer instanceof Answer.Named named) {
             calls.answered(connection, named.id(), answer);
         } else {
-            ClientSession session = sessions.get(answer.session());
+            ClientSession session = sessions.find(answer.session());
             if (session != null) {
                 session.answered(connection, answer);
             }

@@ -1,122 +1,24 @@
 package io.concordat.client;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
-import io.concordat.client.Messages.Answer;
-import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
-import io.concordat.transport.Transport.ClientDialer;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
-/**
- * One connection to a node. Answers are decoded on the I/O thread and handled on the loop; all else is confined to the
- * loop.
- */
-class Connection implements ClientDialer.Listener {
-    /** The heap that one decoded answer, result or event takes in addition to its bytes. */
-    private static final int OVERHEAD = 64;
+/** Where a request is sent, and where its answer comes from: one node, or all voters of a PBFT group. */
+interface Connection {
+    /** The {@link #node} of a connection to all voters. */
+    int ALL_MEMBERS = 0;
 
-    /** Bytes of decoded answers that wait for the loop. */
-    private final AtomicLong waiting = new AtomicLong();
+    int node();
 
-    private volatile boolean rejected;
-    private final int node;
-    private final ClusterClient client;
-    private ClientDialer.@Nullable Link link;
-    private boolean ended;
+    boolean open();
 
-    /** Events of an epoch that was not verified yet have been discarded. Only a new connection brings them again. */
-    boolean missedEvents;
-    /** The newest epoch in which the node has refused something. At its first refusal, it has dropped all routes. */
-    long refusedIn;
-
-    Connection(int node, ClusterClient client) {
-        this.node = node;
-        this.client = client;
-    }
-
-    int node() {
-        return node;
-    }
-
-    boolean open() {
-        return link != null && !ended;
-    }
-
-    boolean wasOpened() {
-        return link != null;
-    }
-
-    void send(Frame frame) {
-        ClientDialer.Link standing = link;
-        if (standing != null && !ended) {
-            standing.send(frame);
-        }
-    }
+    void send(Frame frame);
 
     /** Sends commands of {@code session}, numbered from {@code first}. */
-    void sendCommands(Frame frame, Bytes session, long first) {
+    default void sendCommands(Frame frame, Bytes session, long first) {
         send(frame);
     }
 
     /** Closes the connection. Frames that still arrive are ignored. */
-    void drop(String code, String message) {
-        if (ended) {
-            return;
-        }
-        ended = true;
-        if (link != null) {
-            link.close();
-        }
-        client.lost(this, code, message);
-    }
-
-    @Override
-    public void opened(ClientDialer.Link opened) {
-        client.loop.execute(() -> {
-            link = opened;
-            if (ended) {
-                opened.close();
-            } else {
-                client.opened(this);
-            }
-        });
-    }
-
-    @Override
-    public void received(Frame frame) {
-        if (rejected) {
-            return;
-        }
-        Messages.Received received;
-        try {
-            received = Answer.decode(frame, client.setup.limits());
-        } catch (MalformedException e) {
-            reject(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
-            return;
-        }
-        long weight = frame.length() + (long) OVERHEAD * received.answer().parts();
-        if (waiting.getAndAdd(weight) > 4L * client.setup.limits().connectionOutboundBytes()) {
-            reject(ErrorCode.CONNECTION_LOST, "node " + node + " sends more than this client can process");
-            return;
-        }
-        client.loop.executeHereWhenIdle(() -> {
-            waiting.addAndGet(-weight);
-            if (!ended) {
-                client.answered(this, received.answer(), received.epoch());
-            }
-        });
-    }
-
-    /** On the I/O thread. Later frames are not even decoded. */
-    private void reject(ErrorCode code, String message) {
-        rejected = true;
-        client.loop.execute(() -> drop(code.name(), message));
-    }
-
-    @Override
-    public void closed(String code, String message) {
-        client.loop.execute(() -> drop(code, message));
-    }
+    void drop(String code, String message);
 }

@@ -23,10 +23,12 @@ final class FlowControl {
 
     private final Loop loop;
     private long most;
-    private final Set<ClientSession> waiting = new LinkedHashSet<>();
+    /** Each session is represented by the task that pumps it. */
+    private final Set<Runnable> waiting = new LinkedHashSet<>();
+
     private final LongAdder busyAnswers = new LongAdder();
     private long inFlight;
-    private @Nullable ClientSession turn;
+    private @Nullable Runnable turn;
     private boolean wakingNext;
     private int retryTokens = MAX_TOKENS;
 
@@ -41,7 +43,7 @@ final class FlowControl {
     }
 
     /** Whether {@code session} may send a bundle now. If not, it is pumped when its turn comes. */
-    boolean admits(ClientSession session) {
+    boolean admits(Runnable session) {
         if (inFlight < most && (waiting.isEmpty() || session == turn)) {
             return true;
         }
@@ -49,7 +51,7 @@ final class FlowControl {
         return false;
     }
 
-    boolean isWaiting(ClientSession session) {
+    boolean isWaiting(Runnable session) {
         return waiting.contains(session);
     }
 
@@ -58,8 +60,8 @@ final class FlowControl {
     }
 
     /** A session had {@code before} bytes in flight, and has only {@code left} now; returns the bytes of these. */
-    long answered(long before, List<InFlight> left) {
-        long now = left.stream().mapToLong(InFlight::bytes).sum();
+    long answered(long before, List<SentBundle> left) {
+        long now = left.stream().mapToLong(SentBundle::bytes).sum();
         inFlight -= before - now;
         if (now < before && !waiting.isEmpty() && !wakingNext) {
             wakingNext = true;
@@ -68,17 +70,17 @@ final class FlowControl {
         return now;
     }
 
-    void remove(ClientSession session) {
+    void remove(Runnable session) {
         waiting.remove(session);
     }
 
     private void wakeNext() {
         wakingNext = false;
         while (inFlight < most && !waiting.isEmpty()) {
-            ClientSession next = waiting.iterator().next();
+            Runnable next = waiting.iterator().next();
             waiting.remove(next);
             turn = next;
-            next.pump();
+            next.run();
             turn = null;
         }
     }
@@ -106,73 +108,5 @@ final class FlowControl {
     /** Callable from any thread. */
     long busyAnswers() {
         return busyAnswers.sum();
-    }
-
-    /**
-     * A bundle that was sent over one connection. From {@code giveUpAt} on, its answer is not awaited any longer.
-     *
-     * @param bytes its part of the bytes in flight
-     * @param begun whether some of its results have arrived
-     */
-    record InFlight(
-            Connection connection, long first, int count, int bytes, long sentAt, long giveUpAt, boolean begun) {
-        /** How long the rest of an answer may take before the commands are sent again. */
-        private static final long REST_NANOS = 20_000_000;
-
-        boolean covers(long number) {
-            return first <= number && number - first < count;
-        }
-
-        /**
-         * Part of the bundle was answered. The rest follows in the next frame. Or it was not executed, because the
-         * session's stored replies have reached their bound; then sending it again acknowledges them.
-         */
-        InFlight restSoon(long now) {
-            return new InFlight(connection, first, count, bytes, sentAt, Math.min(giveUpAt, now + REST_NANOS), true);
-        }
-
-        InFlight awaitedAtMost(long nanos) {
-            return new InFlight(connection, first, count, bytes, sentAt, Math.min(giveUpAt, sentAt + nanos), begun);
-        }
-    }
-
-    /** When a session may send again after a node was busy or did not answer. */
-    static final class SessionBackoff {
-        private final ClusterClient client;
-        private final Backoff backoff;
-        private final ClientSetup.Timeouts timeouts;
-        private long until = Long.MIN_VALUE;
-
-        SessionBackoff(ClusterClient client) {
-            this.client = client;
-            this.timeouts = client.setup.timeouts();
-            this.backoff = new Backoff(timeouts.firstBackoff(), client.random);
-        }
-
-        boolean isOver() {
-            return client.now() >= until;
-        }
-
-        long until() {
-            return until;
-        }
-
-        /** A node was busy and asks for no retry within {@code retryAfterMillis}. */
-        void busy(int failures, int retryAfterMillis) {
-            int counted = client.flow.busy(failures);
-            until = client.now() + backoff.busy(counted, retryAfterMillis, timeouts.busyBackoff());
-        }
-
-        /** Sending unanswered commands again is a retry too: it waits when the budget does not pay for it. */
-        void unanswered() {
-            if (!client.flow.payRetry()) {
-                until = client.now() + backoff.delay(Integer.MAX_VALUE, timeouts.busyBackoff());
-            }
-        }
-
-        /** Sending again from the first missing number closes a gap. The pause prevents a busy loop if it does not. */
-        void gap(int failures) {
-            until = client.now() + (failures == 1 ? 0 : backoff.delay(failures, timeouts.longestBackoff()));
-        }
     }
 }

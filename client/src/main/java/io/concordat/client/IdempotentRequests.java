@@ -24,10 +24,13 @@ final class IdempotentRequests {
      */
     static final int ORDERED_AT_ONCE = 128;
 
-    private final ClusterClient client;
+    private final ClientContext context;
+    private final Router router;
+    private final NodeConnections connections;
     private final Backoff backoff;
     private final SortedMap<Long, Call> calls = new TreeMap<>();
     private long lastId;
+    private int reserved;
     /** May be too high until the next {@link #pump}. */
     private int orderedInFlight;
 
@@ -70,10 +73,12 @@ final class IdempotentRequests {
         Frame frame(long id);
     }
 
-    IdempotentRequests(ClusterClient client, Backoff backoff) {
-        this.client = client;
-        this.backoff = backoff;
-        this.wakeUp = new WakeUp(client.loop, client.clock, this::tick);
+    IdempotentRequests(ClientContext context, Router router, NodeConnections connections) {
+        this.context = context;
+        this.router = router;
+        this.connections = connections;
+        this.backoff = new Backoff(context.setup.timeouts().firstBackoff(), context.random);
+        this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
     }
 
     /** {@code result} fails only with {@link ClientException}. */
@@ -81,7 +86,7 @@ final class IdempotentRequests {
         long id = nextId();
         Call call = new Call(request, request.question.frame(id), result);
         route(call);
-        if (client.isClosed()) {
+        if (context.isClosed()) {
             fail(call, ErrorCode.NO_QUORUM, "the client is closed");
         } else if (isTooLong(call)) {
             failTooLong(call);
@@ -91,7 +96,7 @@ final class IdempotentRequests {
             calls.put(id, call);
             Futures.whenDone(result, () -> {
                 if (result.isCancelled()) {
-                    client.loop.execute(() -> calls.remove(id));
+                    context.loop.execute(() -> calls.remove(id));
                 }
             });
             send(call);
@@ -104,16 +109,25 @@ final class IdempotentRequests {
     }
 
     boolean isFull() {
-        return unanswered() >= client.setup.limits().pendingReads();
+        return unanswered() >= context.setup.limits().pendingReads();
     }
 
     private int unanswered() {
-        return calls.size() + client.unorderedReads();
+        return calls.size() + reserved;
+    }
+
+    /** Counts a read that is tried in another way first. It keeps its place, because it may still come here. */
+    void reserve() {
+        reserved++;
+    }
+
+    void release() {
+        reserved--;
     }
 
     /** The node would close the connection, which other calls use too. */
     private boolean isTooLong(Call call) {
-        return call.frame.length() > client.setup.limits().clientFrameBytes();
+        return call.frame.length() > context.setup.limits().clientFrameBytes();
     }
 
     private void failTooLong(Call call) {
@@ -121,13 +135,13 @@ final class IdempotentRequests {
                 call,
                 ErrorCode.MALFORMED,
                 "a request of " + call.frame.length() + " bytes is too long; a node takes "
-                        + client.setup.limits().clientFrameBytes());
+                        + context.setup.limits().clientFrameBytes());
     }
 
     /** A read goes to the leader if its node cannot answer it in this epoch. */
     private void route(Call call) {
         boolean read = call.frame.kind() == Frame.Kind.QUERY;
-        if (read ? !client.setup.nodes().contains(call.node) : call.frame.kind() == Frame.Kind.BUNDLE) {
+        if (read ? !context.setup.nodes().contains(call.node) : call.frame.kind() == Frame.Kind.BUNDLE) {
             call.node = 0;
         }
     }
@@ -155,7 +169,7 @@ final class IdempotentRequests {
                 .filter(call -> call.asked != null && isOrdered(call))
                 .count();
         for (Call call : List.copyOf(calls.values())) {
-            if (call.asked == null && call.pausedUntil <= client.now()) {
+            if (call.asked == null && call.pausedUntil <= context.now()) {
                 send(call);
             }
         }
@@ -166,7 +180,7 @@ final class IdempotentRequests {
     }
 
     private void send(Call call) {
-        if (client.now() < call.pausedUntil) {
+        if (context.now() < call.pausedUntil) {
             wakeUp.by(call.pausedUntil);
             return;
         }
@@ -174,11 +188,11 @@ final class IdempotentRequests {
             orderedWait = true;
             return;
         }
-        Connection to = call.node == 0 ? client.leader() : client.connection(call.node);
+        Connection to = call.node == 0 ? router.toGroup() : connections.to(call.node);
         if (to != null) {
             orderedInFlight += isOrdered(call) ? 1 : 0;
             call.asked = to;
-            call.giveUpAt = client.now() + client.setup.timeouts().attempt();
+            call.giveUpAt = context.now() + context.setup.timeouts().attempt();
             to.send(call.frame);
             if (call.node == 0) {
                 wakeUp.by(call.giveUpAt);
@@ -196,12 +210,12 @@ final class IdempotentRequests {
             if (!failure.none() && retry(call, from, failure)) {
                 return;
             }
-            client.finder.leads(from.node());
+            router.finder.leads(from.node());
         }
         calls.remove(id);
         orderedInFlight -= call.asked != null && isOrdered(call) ? 1 : 0;
         if (orderedWait && orderedInFlight <= ORDERED_AT_ONCE / 2) {
-            client.pumpLater();
+            router.pumpLater();
         }
         finish(call, () -> call.future.complete(answer));
     }
@@ -234,22 +248,25 @@ final class IdempotentRequests {
         if (call.asked == from && failure.isBusy()) {
             // The node leads but is busy. Another node would redirect the client back to it.
             call.asked = null;
-            int counted = client.flow.busy(call.refusals + 1);
+            int counted = context.flow.busy(call.refusals + 1);
             if (counted != Integer.MAX_VALUE) {
                 call.refusals = counted;
             }
             long pause = backoff.busy(
-                    counted, failure.retryAfterMillis(), client.setup.timeouts().busyBackoff());
-            call.pausedUntil = client.now() + pause;
+                    counted,
+                    failure.retryAfterMillis(),
+                    context.setup.timeouts().busyBackoff());
+            call.pausedUntil = context.now() + pause;
             wakeUp.by(call.pausedUntil);
         } else if (call.asked == from) {
             call.asked = null;
             if (call.node == 0) {
-                client.finder.notLeader(from.node(), failure.leader(), client.now());
-                client.pumpLater();
+                router.finder.notLeader(from.node(), failure.leader(), context.now());
+                router.pumpLater();
             } else {
-                call.pausedUntil = client.now()
-                        + backoff.delay(++call.refusals, client.setup.timeouts().longestBackoff());
+                call.pausedUntil = context.now()
+                        + backoff.delay(
+                                ++call.refusals, context.setup.timeouts().longestBackoff());
                 wakeUp.by(call.pausedUntil);
             }
         }
@@ -269,7 +286,7 @@ final class IdempotentRequests {
     }
 
     private void tick() {
-        long now = client.now();
+        long now = context.now();
         List<Integer> unresponsive = new ArrayList<>();
         for (Iterator<Call> all = calls.values().iterator(); all.hasNext(); ) {
             Call call = all.next();
@@ -282,7 +299,7 @@ final class IdempotentRequests {
                 unresponsive.add(asked.node());
             }
         }
-        unresponsive.stream().distinct().forEach(node -> client.finder.unreachable(node, now));
+        unresponsive.stream().distinct().forEach(node -> router.finder.unreachable(node, now));
         pump();
         for (Call call : calls.values()) {
             boolean paused = call.asked == null && call.pausedUntil > now;
@@ -304,12 +321,12 @@ final class IdempotentRequests {
         if (noEffect && busy != null) {
             code = ErrorCode.BUSY;
             why = busy.text();
-        } else if (noEffect && call.node == 0 && client.errors.busy()) {
+        } else if (noEffect && call.node == 0 && context.errors.busy()) {
             code = ErrorCode.BUSY;
             why = "the connection was refused";
         } else if (asked != null) {
             code = ErrorCode.TIMEOUT;
-            why = asked.node() == QuorumConnection.ALL_MEMBERS
+            why = asked.node() == Connection.ALL_MEMBERS
                     ? "too few members answered in time"
                     : "node " + asked.node() + " did not answer in time";
         }
@@ -317,7 +334,7 @@ final class IdempotentRequests {
             // The caller lists the nodes itself.
             fail(call, ErrorCode.TIMEOUT, "no answer in time");
         } else {
-            fail(call, code, client.errors.explain(why));
+            fail(call, code, context.errors.explain(why));
         }
     }
 
@@ -335,9 +352,9 @@ final class IdempotentRequests {
 
     private void finish(Call call, Runnable completion) {
         if (call.request.own) {
-            client.loop.execute(completion);
+            context.loop.execute(completion);
         } else {
-            client.deliver(completion);
+            context.deliver(completion);
         }
     }
 }

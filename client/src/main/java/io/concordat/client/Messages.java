@@ -52,25 +52,25 @@ final class Messages {
     }
 
     /** The command that ends an epoch. */
-    static Frame change(ClusterClient client, long id, Bytes change, int timeoutMillis) {
-        return bundle(client.setup.group(), Bundle.change(named(client, id), change, client::sign), timeoutMillis);
+    static Frame change(ClientContext context, long id, Bytes change, int timeoutMillis) {
+        return bundle(context.setup.group(), Bundle.change(named(context, id), change, context::sign), timeoutMillis);
     }
 
     /** A query that is ordered in the log (PBFT). The session id ends with the request's id; the rest is random. */
-    static Frame ordered(ClusterClient client, long id, Bytes query, int timeoutMillis) {
-        Bundle bundle = Bundle.query(named(client, id), query, client::sign);
-        return bundle(client.setup.group(), bundle, timeoutMillis);
+    static Frame ordered(ClientContext context, long id, Bytes query, int timeoutMillis) {
+        Bundle bundle = Bundle.query(named(context, id), query, context::sign);
+        return bundle(context.setup.group(), bundle, timeoutMillis);
     }
 
     /** Ends one session, or all sessions of a client key; {@code index} as in {@link Bundle#nonce}. */
-    static Frame end(ClusterClient client, long id, long index, Bytes sessionOrKey, int timeoutMillis) {
-        Bundle bundle = Bundle.end(named(client, id), index, sessionOrKey, client::sign);
-        return bundle(client.setup.group(), bundle, timeoutMillis);
+    static Frame end(ClientContext context, long id, long index, Bytes sessionOrKey, int timeoutMillis) {
+        Bundle bundle = Bundle.end(named(context, id), index, sessionOrKey, context::sign);
+        return bundle(context.setup.group(), bundle, timeoutMillis);
     }
 
-    private static Bundle.Identity named(ClusterClient client, long id) {
-        return client.identity(
-                new ByteWriter(16).u64(client.random.nextLong()).u64(id).toBytes());
+    private static Bundle.Identity named(ClientContext context, long id) {
+        return context.identity(
+                new ByteWriter(16).u64(context.random.nextLong()).u64(id).toBytes());
     }
 
     /** {@code timeoutMillis}: the node may drop the bundle after this time, because its caller no longer waits. */

@@ -1,6 +1,7 @@
 package io.concordat.client;
 
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Loop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,14 +17,14 @@ final class Poll<T> {
     /** Of all asked nodes without an answer. */
     final SortedMap<Integer, ClientException> failures = new TreeMap<>();
 
-    private final ClusterClient client;
+    private final Loop loop;
     private final Collection<Integer> nodes;
     private final CompletableFuture<Poll<T>> done = new CompletableFuture<>();
     private final List<CompletableFuture<T>> asked = new ArrayList<>();
     private boolean ending;
 
-    Poll(ClusterClient client, Collection<Integer> nodes) {
-        this.client = client;
+    Poll(Loop loop, Collection<Integer> nodes) {
+        this.loop = loop;
         this.nodes = List.copyOf(nodes);
     }
 
@@ -50,7 +51,7 @@ final class Poll<T> {
                     end();
                 } else if (!ending && enough.test(answers)) {
                     ending = true;
-                    client.loop.schedule(graceNanos, this::end);
+                    loop.schedule(graceNanos, this::end);
                 }
             });
         }

@@ -32,9 +32,11 @@ public final class Proofs {
     private static final Duration SESSION = Duration.ofSeconds(60);
 
     private final ClusterClient client;
+    private final ClientContext context;
 
     private Proofs(ClusterClient client) {
         this.client = client;
+        this.context = client.context;
     }
 
     public static Proofs through(ClusterClient client) {
@@ -56,7 +58,7 @@ public final class Proofs {
     /** As above, for a cluster that changes. {@code checks} gives the check for the epoch of a part. */
     public CompletableFuture<Receipt> receipt(
             Bytes session, long number, Function<Receipt, Receipt.Check> checks, Duration timeout) {
-        long deadline = client.deadline(timeout);
+        long deadline = context.deadline(timeout);
         List<Integer> voters = client.nodes();
         ReceiptCollector parts = new ReceiptCollector(checks, voters.size());
         for (int node : voters) {
@@ -70,7 +72,7 @@ public final class Proofs {
     private void closeWithClient(CompletableFuture<Receipt> receipt) {
         client.services.add(
                 () -> {
-                    client.deliver(() -> receipt.completeExceptionally(
+                    context.deliver(() -> receipt.completeExceptionally(
                             new ClientException(ErrorCode.NO_RECEIPT, "the client was closed")));
                     return CompletableFuture.completedFuture(null);
                 },
@@ -87,7 +89,7 @@ public final class Proofs {
 
     /** As above, for a cluster that changes. {@code checks} gives the check for the epoch of a part. */
     public CompletableFuture<Receipt> submit(Bytes command, Function<Receipt, Receipt.Check> checks, Duration timeout) {
-        long deadline = client.deadline(timeout);
+        long deadline = context.deadline(timeout);
         long epoch = client.epoch();
         ClientSession session = client.startSession(SESSION, ClientSession.Listener.NONE, ClientSession.Use.RECEIPT);
         CompletableFuture<Outcome> sent = session.submit(command, timeout);
@@ -97,7 +99,7 @@ public final class Proofs {
             }
             Attempts attempts = new Attempts(session.id(), command, checks, deadline, epoch);
             closeWithClient(attempts.receipt);
-            client.loop.execute(attempts::watch);
+            context.loop.execute(attempts::watch);
             return attempts.receipt;
         });
         Futures.whenDone(receipt, session::abandon);
@@ -130,7 +132,7 @@ public final class Proofs {
                 return;
             }
             long epoch = client.epoch();
-            boolean proves = client.setup.replies().everyMember();
+            boolean proves = context.setup.replies().everyMember();
             if (epoch > executedIn && proves) {
                 repeat();
             }
@@ -139,27 +141,27 @@ public final class Proofs {
                 collect();
             }
             Futures.whenDone(
-                    receipt, client.loop.schedule(client.setup.timeouts().alone(), this::watch)::cancel);
+                    receipt, context.loop.schedule(context.setup.timeouts().alone(), this::watch)::cancel);
         }
 
         private void repeat() {
-            Connection voters = client.leader();
+            Connection voters = client.router.toGroup();
             if (voters != null) {
-                Bundle bundle = Bundle.commands(client.identity(session), 1, List.of(command), 0, 0, client::sign);
-                voters.send(Messages.bundle(client.setup.group(), bundle, client.timeoutMillis(deadline)));
+                Bundle bundle = Bundle.commands(context.identity(session), 1, List.of(command), 0, 0, context::sign);
+                voters.send(Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline)));
             }
         }
 
         private void collect() {
-            CompletableFuture<Receipt> parts = receipt(session, 1, checks, Duration.ofNanos(deadline - client.now()));
+            CompletableFuture<Receipt> parts = receipt(session, 1, checks, Duration.ofNanos(deadline - context.now()));
             long epoch = askedIn;
             Futures.whenDone(receipt, () -> parts.cancel(false));
             CompletableFuture<?> unused = parts.whenComplete((whole, failure) -> {
                 boolean superseded =
-                        client.epoch() > epoch && client.setup.replies().everyMember();
+                        client.epoch() > epoch && context.setup.replies().everyMember();
                 if (failure == null) {
                     receipt.complete(whole);
-                } else if (!superseded || client.now() >= deadline) {
+                } else if (!superseded || context.now() >= deadline) {
                     receipt.completeExceptionally(failure);
                 }
             });
@@ -167,7 +169,7 @@ public final class Proofs {
     }
 
     private void ask(int node, LongFunction<Question> naming, long deadline, ReceiptCollector parts) {
-        IdempotentRequests.FrameFactory question = id -> ProofFrames.question(client.setup.group(), naming.apply(id));
+        IdempotentRequests.FrameFactory question = id -> ProofFrames.question(context.setup.group(), naming.apply(id));
         CompletableFuture<?> unused = client.ask(node, deadline, question).whenComplete((answer, failure) -> {
             String error = failure == null ? "" : String.valueOf(failure.getMessage());
             if (answer instanceof Answer.ProofAnswer proof) {
@@ -178,7 +180,7 @@ public final class Proofs {
                     return;
                 }
                 error = code == null
-                        ? parts.add(proof.proof(), client.setup.limits())
+                        ? parts.add(proof.proof(), context.setup.limits())
                         : code + ": " + proof.failure().message();
             }
             parts.settled(node, error);
@@ -186,25 +188,25 @@ public final class Proofs {
     }
 
     private void again(int node, LongFunction<Question> naming, long deadline, ReceiptCollector parts) {
-        long pause = client.setup.timeouts().firstBackoff();
+        long pause = context.setup.timeouts().firstBackoff();
         if (parts.whole().isDone()) {
             return;
         }
-        if (client.now() + pause >= deadline) {
+        if (context.now() + pause >= deadline) {
             parts.settled(node, "it has not executed the command, or has deleted the receipt");
             return;
         }
-        client.loop.execute(() -> client.loop.schedule(pause, () -> ask(node, naming, deadline, parts)));
+        context.loop.execute(() -> context.loop.schedule(pause, () -> ask(node, naming, deadline, parts)));
     }
 
     /** The evidence records of {@code node}, encoded by its protocol. They are not verified here. */
     public CompletableFuture<List<Bytes>> evidence(int node, Duration timeout) {
-        return evidence(node, 0, client.deadline(timeout), new ArrayList<>());
+        return evidence(node, 0, context.deadline(timeout), new ArrayList<>());
     }
 
     private CompletableFuture<List<Bytes>> evidence(int node, long from, long deadline, List<Bytes> found) {
         IdempotentRequests.FrameFactory question =
-                id -> ProofFrames.question(client.setup.group(), new Question.EvidenceFrom(id, from));
+                id -> ProofFrames.question(context.setup.group(), new Question.EvidenceFrom(id, from));
         return client.ask(node, deadline, question).thenCompose(answer -> {
             Answer.ProofAnswer page = (Answer.ProofAnswer) answer;
             page.failure().orThrow();

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If members refuse a command, it may still be executed: any member that has the signed bundle can propose it.
  * Confined to the client's loop.
  */
-final class QuorumConnection extends Connection {
-    static final int ALL_MEMBERS = 0;
+final class QuorumConnection implements Connection {
     /**
      * The bound on one member's unconfirmed answers: the events that a session may have unacknowledged. A member that
      * sends more displaces only its own.
@@ -45,8 +44,7 @@ final class QuorumConnection extends Connection {
     /** Identifies what was asked, to ignore answers after the first decision. */
     private record RequestKey(Bytes session, long number, int count) {}
 
-    QuorumConnection(ClusterClient client, PrimaryFirst primaryFirst) {
-        super(ALL_MEMBERS, client);
+    QuorumConnection(PrimaryFirst primaryFirst) {
         this.primaryFirst = primaryFirst;
     }
 
@@ -61,19 +59,28 @@ final class QuorumConnection extends Connection {
         };
     }
 
+    @Override
+    public int node() {
+        return ALL_MEMBERS;
+    }
+
     /** Whether enough members are connected for a decision. */
     @Override
-    boolean open() {
-        return primaryFirst.members.get().stream().filter(Connection::open).count() >= primaryFirst.equal;
+    public boolean open() {
+        return connected() >= primaryFirst.equal;
+    }
+
+    long connected() {
+        return primaryFirst.members.get().stream().filter(Connection::open).count();
     }
 
     @Override
-    void send(Frame frame) {
+    public void send(Frame frame) {
         primaryFirst.toAllBut(0, frame);
     }
 
     @Override
-    void sendCommands(Frame frame, Bytes session, long first) {
+    public void sendCommands(Frame frame, Bytes session, long first) {
         primaryFirst.send(frame, session, first);
     }
 
@@ -81,9 +88,13 @@ final class QuorumConnection extends Connection {
         primaryFirst.lost(member);
     }
 
+    void stop() {
+        primaryFirst.discardWithheld();
+    }
+
     /** Reconnects to all members. */
     @Override
-    void drop(String code, String message) {
+    public void drop(String code, String message) {
         List.copyOf(primaryFirst.members.get()).forEach(member -> member.drop(code, message));
     }
 
@@ -193,77 +204,6 @@ final class QuorumConnection extends Connection {
         return new Answer.Failure(failure.code(), "", 0, false, 0);
     }
 
-    /** Keeps one connection to every voter of one epoch, each with its own backoff. Confined to the client's loop. */
-    static final class MemberDialer {
-        private final ClusterClient client;
-        private final QuorumConnection quorum;
-        private final Backoff backoff;
-        private final SortedMap<Integer, Integer> failures = new TreeMap<>();
-        private final SortedMap<Integer, Long> dialAt = new TreeMap<>();
-
-        MemberDialer(ClusterClient client, SortedMap<Integer, Connection> connections) {
-            this.client = client;
-            ClientSetup setup = client.setup;
-            int equal = setup.replies().matchingReplies(setup.nodes().size());
-            // Learners have connections too, for their status.
-            Supplier<Collection<Connection>> voters = () -> connections.values().stream()
-                    .filter(connection -> setup.nodes().contains(connection.node()))
-                    .toList();
-            PrimaryFirst primaryFirst =
-                    new PrimaryFirst(equal, setup.timeouts().alone(), client.loop, client.clock, voters);
-            this.quorum = new QuorumConnection(client, primaryFirst);
-            this.backoff = new Backoff(setup.timeouts().firstBackoff(), client.random);
-        }
-
-        QuorumConnection quorum() {
-            return quorum;
-        }
-
-        /**
-         * Dials the members that are not connected. Returns the quorum connection, or null while too few are connected.
-         */
-        @Nullable
-        Connection connection() {
-            long now = client.now();
-            for (int node : client.setup.nodes()) {
-                long due = dialAt.getOrDefault(node, now);
-                if (due <= now) {
-                    client.connection(node);
-                } else {
-                    client.pumpBy(due);
-                }
-            }
-            return quorum.open() ? quorum : null;
-        }
-
-        /** The epoch has ended, and the sessions send their bundles again. */
-        void stop() {
-            quorum.primaryFirst.withheld.clear();
-        }
-
-        void opened(int node) {
-            failures.remove(node);
-            dialAt.remove(node);
-        }
-
-        void lost(int node, long longestPause) {
-            quorum.lost(node);
-            int failed = failures.merge(node, 1, Integer::sum);
-            long connected = quorum.primaryFirst.members.get().stream()
-                    .filter(Connection::open)
-                    .count();
-            // A client of many groups would otherwise spend its time on dialling a member that is down.
-            boolean spare = connected >= client.setup.nodes().size() - client.setup.toleratedFaults();
-            long longest =
-                    spare ? Math.max(longestPause, client.setup.timeouts().busyBackoff()) : longestPause;
-            if (!spare) {
-                dialAt.replaceAll((other, at) -> Math.min(at, client.now() + longestPause));
-            }
-            dialAt.put(node, client.now() + backoff.delay(failed, longest));
-            client.pumpBy(dialAt.getOrDefault(node, client.now()));
-        }
-    }
-
     /**
      * Sends commands to the primary alone, and to all members when it is lost, refuses or does not answer in time
      * (OSDI'99 §4.1). The primary is the member that f+1 members name, so that one Byzantine member cannot attract all
@@ -272,10 +212,10 @@ final class QuorumConnection extends Connection {
     static final class PrimaryFirst {
         private static final int BYTES_PER_TIMEOUT = 128 << 10;
 
-        private final int equal;
+        final int equal;
         private final long timeout;
         private final Clock clock;
-        private final Supplier<Collection<Connection>> members;
+        final Supplier<Collection<Connection>> members;
         private final WakeUp wakeUp;
         private final SortedMap<Integer, Integer> primaryNamedBy = new TreeMap<>();
         private final Map<Sending, Withheld> withheld = new LinkedHashMap<>();
@@ -345,6 +285,10 @@ final class QuorumConnection extends Connection {
         void lost(int member) {
             primaryNamedBy.remove(member);
             sendToOthers((sending, kept) -> kept.primary() == member);
+        }
+
+        void discardWithheld() {
+            withheld.clear();
         }
 
         private void checkDeadlines() {

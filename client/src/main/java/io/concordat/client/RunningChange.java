@@ -58,6 +58,7 @@ final class RunningChange {
     }
 
     private final ClusterClient client;
+    private final ClientContext context;
     private final Edit edit;
     private final long deadline;
     private final Consumer<MemberProgress> progress;
@@ -80,6 +81,7 @@ final class RunningChange {
             Consumer<MemberProgress> progress,
             CompletableFuture<Configuration> result) {
         this.client = client;
+        this.context = client.context;
         this.edit = edit;
         this.deadline = deadline;
         this.progress = progress;
@@ -88,7 +90,7 @@ final class RunningChange {
 
     void start() {
         Futures.whenDone(
-                result, client.loop.schedule(Math.max(0, deadline - client.now()), () -> fail(lastObstacle))::cancel);
+                result, context.loop.schedule(Math.max(0, deadline - context.now()), () -> fail(lastObstacle))::cancel);
         round();
     }
 
@@ -135,7 +137,7 @@ final class RunningChange {
 
     private void again(ClientException obstacle) {
         lastObstacle = obstacle;
-        client.loop.schedule(PAUSE_NANOS, this::round);
+        context.loop.schedule(PAUSE_NANOS, this::round);
     }
 
     private void plan(Survey survey) {
@@ -146,7 +148,7 @@ final class RunningChange {
             return;
         }
         // The search for the leader must not wait for them a second time.
-        survey.failures().keySet().forEach(node -> client.finder.unreachable(node, client.now()));
+        survey.failures().keySet().forEach(node -> client.router.finder.unreachable(node, context.now()));
         Configuration present;
         try {
             present = survey.configuration();
@@ -210,14 +212,14 @@ final class RunningChange {
 
     private boolean isAdmin(Configuration configuration) {
         return configuration.clients().stream()
-                .anyMatch(each -> each.admin() && each.key().equals(client.setup.clientKey()));
+                .anyMatch(each -> each.admin() && each.key().equals(context.setup.clientKey()));
     }
 
     private void prepare(Survey survey, Configuration present, Proposal proposal) {
         Roster next = proposal.next().roster();
         if (next.byzantine() && !present.roster().byzantine() && comparedEpoch != present.epoch()) {
             compareStates(present, Survey.numbers(next.voters()));
-        } else if (tickedAt == Long.MIN_VALUE || client.now() - tickedAt > TIME_USABLE_NANOS) {
+        } else if (tickedAt == Long.MIN_VALUE || context.now() - tickedAt > TIME_USABLE_NANOS) {
             tick(survey);
         } else {
             collect(survey, proposal);
@@ -245,8 +247,8 @@ final class RunningChange {
     private void tick(Survey survey) {
         // The only one that a node may end while it joins.
         Bytes session = Bytes.wrap(new byte[16]);
-        long began = client.now();
-        order(id -> Messages.end(client, id, 0, session, client.timeoutMillis(deadline)), failure -> {
+        long began = context.now();
+        order(id -> Messages.end(context, id, 0, session, context.timeoutMillis(deadline)), failure -> {
             if (failure == null) {
                 tickedAt = began;
                 // Members that were silent a moment ago are not awaited again.
@@ -263,7 +265,8 @@ final class RunningChange {
 
     /** Has group 0 execute a bundle. */
     private void order(FrameFactory bundle, Consumer<@Nullable ClientException> ended) {
-        long by = Math.min(deadline, client.now() + 3 * client.setup.timeouts().attempt());
+        long by =
+                Math.min(deadline, context.now() + 3 * context.setup.timeouts().attempt());
         CompletableFuture<Answer> asked = client.ask(new IdempotentRequests.Request(0, by, bundle, true));
         Futures.whenDone(result, () -> asked.cancel(false));
         lastObstacle = new ClientException(
@@ -278,7 +281,7 @@ final class RunningChange {
     private void collect(Survey survey, Proposal proposal) {
         Bytes question = proposal.encode(new ByteWriter(4_096)).toBytes();
         CompletableFuture<Poll<Ready>> asked = new Poll<Ready>(
-                        client, survey.reports().keySet())
+                        context.loop, survey.reports().keySet())
                 .ask(
                         node -> client.operation(node, NodeOperations.READY, question)
                                 .thenApply(answer -> ready(node, answer, survey, proposal)),
@@ -326,7 +329,7 @@ final class RunningChange {
             if (ready.node() != node
                     || !proposal.signedIn(
                             ready,
-                            client.setup.cluster(),
+                            context.setup.cluster(),
                             survey.roster(),
                             client.known().verifier())) {
                 throw new ClientException(ErrorCode.BAD_SIGNATURE, "its statement does not have its signature");
@@ -356,7 +359,7 @@ final class RunningChange {
                 progress.accept(new MemberProgress(seen.member(), seen.epoch(), seen.lag(), failure.reason()));
             }
             if (failure.code() == ErrorCode.TIMEOUT) {
-                grace = Math.min(2 * grace, client.setup.timeouts().attempt());
+                grace = Math.min(2 * grace, context.setup.timeouts().attempt());
             }
         });
         String message = lacking + Survey.listed(failures, client.history());
@@ -374,11 +377,11 @@ final class RunningChange {
      * slow, and has time until the deadline.
      */
     private void unreachable(ClientException why, Map<Integer, ClientException> failures) {
-        boolean silent = client.errors.someDialHangs()
+        boolean silent = context.errors.someDialHangs()
                 || failures.values().stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
-        unreachableSince = silent ? Long.MAX_VALUE : Math.min(unreachableSince, client.now());
+        unreachableSince = silent ? Long.MAX_VALUE : Math.min(unreachableSince, context.now());
         boolean lasting = !silent
-                && client.now() - unreachableSince >= client.setup.timeouts().attempt();
+                && context.now() - unreachableSince >= context.setup.timeouts().attempt();
         if (why.isFinal() || (lasting && submitted.isEmpty())) {
             fail(why);
         } else {
@@ -389,17 +392,17 @@ final class RunningChange {
     private void submit(Change.Decision decision) {
         Configuration next = decision.next();
         Bytes encoded = decision.encode();
-        if (encoded.length() > client.setup.limits().bundleBytes()) {
+        if (encoded.length() > context.setup.limits().bundleBytes()) {
             throw new ClientException(
                     ErrorCode.USAGE,
                     "the change has " + encoded.length() + " bytes; limits.bundle-bytes is "
-                            + client.setup.limits().bundleBytes());
+                            + context.setup.limits().bundleBytes());
         }
         boolean first = submitted.isEmpty();
         if (!submitted.contains(next)) {
             submitted.add(next);
         }
-        order(id -> Messages.change(client, id, encoded, client.timeoutMillis(deadline)), failure -> {
+        order(id -> Messages.change(context, id, encoded, context.timeoutMillis(deadline)), failure -> {
             if (failure == null) {
                 decided = next;
                 awaitInForce(next);
@@ -437,8 +440,8 @@ final class RunningChange {
         // The quorum that answers first need not be the one that has settled.
         long wait = settling;
         settling = Math.min(
-                settling + SETTLING_PAUSE_NANOS, client.setup.timeouts().attempt());
-        CompletableFuture<Poll<NodeReport>> asked = new Poll<NodeReport>(client, Survey.numbers(roster.members()))
+                settling + SETTLING_PAUSE_NANOS, context.setup.timeouts().attempt());
+        CompletableFuture<Poll<NodeReport>> asked = new Poll<NodeReport>(context.loop, Survey.numbers(roster.members()))
                 .ask(
                         node -> Survey.report(client, node),
                         reports -> client.history() != history || Survey.isQuorum(roster, reports.keySet()),
@@ -459,7 +462,7 @@ final class RunningChange {
             boolean enoughRun = Survey.isQuorum(roster, poll.answers.keySet());
             lastObstacle = new ClientException(
                     ErrorCode.NOT_READY, Advice.with(reason, enoughRun ? LocalOverrides.WAY_OUT : ""));
-            client.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));
+            context.loop.schedule(SETTLING_PAUSE_NANOS, () -> awaitInForce(configuration));
         });
     }
 }

@@ -23,7 +23,7 @@ public final class ServiceContext {
 
     /** Those of the newest epoch that the client knows. They can change, so do not keep them. */
     public Limits limits() {
-        return client.setup.limits();
+        return client.context.setup.limits();
     }
 
     /**
@@ -32,7 +32,7 @@ public final class ServiceContext {
      */
     public CompletableFuture<Limits> refreshLimits() {
         CompletableFuture<Limits> present = new CompletableFuture<>();
-        client.withLimits(true, () -> deliver(() -> present.complete(limits())));
+        client.refresh.before(true, () -> deliver(() -> present.complete(limits())));
         return present;
     }
 
@@ -46,12 +46,12 @@ public final class ServiceContext {
 
     /** Runs {@code task} on the client's loop. It must neither block nor run the code of users. */
     public Loop.Timer schedule(long delayNanos, Runnable task) {
-        return client.loop.schedule(delayNanos, task);
+        return client.context.loop.schedule(delayNanos, task);
     }
 
     /** Runs the code of users on the executor for callbacks, also after the client was closed. */
     public void deliver(Runnable callback) {
-        client.deliver(callback);
+        client.context.deliver(callback);
     }
 
     /**

@@ -16,7 +16,8 @@ final class SessionControl {
     /** Unacknowledged replies count against a bound of the client key, which hundreds of idle sessions may share. */
     private static final int IDLE_BYTES = 8 << 10;
 
-    private final ClusterClient client;
+    private final ClientContext context;
+    private final LeaderFinder finder;
     /** What the next OPEN asks for. Once the session is open: what the group has granted, or less. */
     volatile long timeToLive;
 
@@ -48,8 +49,9 @@ final class SessionControl {
     private long unacknowledgedBytes;
     private long acknowledgeAt = Long.MAX_VALUE;
 
-    SessionControl(ClusterClient client, long timeToLive, long openBy) {
-        this.client = client;
+    SessionControl(ClientContext context, LeaderFinder finder, long timeToLive, long openBy) {
+        this.context = context;
+        this.finder = finder;
         this.timeToLive = timeToLive;
         this.openBy = openBy;
     }
@@ -80,7 +82,7 @@ final class SessionControl {
     void received(long bytes, long delay) {
         unacknowledgedBytes += bytes;
         if (unacknowledgedBytes > IDLE_BYTES) {
-            acknowledgeAt = Math.min(acknowledgeAt, client.now() + delay);
+            acknowledgeAt = Math.min(acknowledgeAt, context.now() + delay);
         }
     }
 
@@ -108,13 +110,13 @@ final class SessionControl {
             return null;
         }
         if (!isOpen) {
-            return Bundle.open(as, nonce, timeToLive, client::sign);
+            return Bundle.open(as, nonce, timeToLive, context::sign);
         }
         if (closeBy != Long.MAX_VALUE && window.isEmpty()) {
-            return Bundle.close(as, client::sign);
+            return Bundle.close(as, context::sign);
         }
         return keepAliveDue
-                ? Bundle.keepAlive(as, keepAlives + 1, repliesAcknowledged, eventsAcknowledged, client::sign)
+                ? Bundle.keepAlive(as, keepAlives + 1, repliesAcknowledged, eventsAcknowledged, context::sign)
                 : null;
     }
 
@@ -122,7 +124,7 @@ final class SessionControl {
         underWay = kind;
         announced = true;
         asked = to;
-        giveUpAt = client.now() + client.setup.timeouts().attempt();
+        giveUpAt = context.now() + context.setup.timeouts().attempt();
         if (kind == Bundle.Kind.KEEP_ALIVE) {
             keepAliveDue = false;
             keepAliveDueWithCommands = false;
@@ -169,10 +171,10 @@ final class SessionControl {
             isOpen = true;
             confirmed = !resumes;
             keepAliveDue = resumes;
-            keepAliveAt = client.now() + timeToLive / RENEWALS_PER_TIME_TO_LIVE;
+            keepAliveAt = context.now() + timeToLive / RENEWALS_PER_TIME_TO_LIVE;
         }
         if (confirmed && !opened.isDone()) {
-            client.deliver(() -> opened.complete(null));
+            context.deliver(() -> opened.complete(null));
         }
         return expected && kind == Bundle.Kind.CLOSE.ordinal();
     }
@@ -204,7 +206,7 @@ final class SessionControl {
         Connection silent = asked;
         if (giveUpAt <= now && silent != null) {
             nothingUnderWay();
-            client.finder.unreachable(silent.node(), now);
+            finder.unreachable(silent.node(), now);
         }
         if (acknowledgeAt <= now) {
             acknowledged();
@@ -234,9 +236,9 @@ final class SessionControl {
     boolean end(Outcome.Refused why) {
         ErrorCode code = ErrorCode.of(why.code()).orElse(ErrorCode.INTERNAL);
         if (!opened.isDone()) {
-            client.deliver(() -> opened.completeExceptionally(new ClientException(code, why.message())));
+            context.deliver(() -> opened.completeExceptionally(new ClientException(code, why.message())));
         }
-        client.deliver(() -> closed.complete(null));
+        context.deliver(() -> closed.complete(null));
         return isOpen && !closing;
     }
 }

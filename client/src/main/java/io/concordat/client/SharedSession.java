@@ -30,13 +30,13 @@ final class SharedSession implements ClientSession.Listener {
 
     CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
-        attempt(command, client.deadline(timeout), result, true);
+        attempt(command, client.context.deadline(timeout), result, true);
         return result;
     }
 
     /** SESSION_UNKNOWN means that the command was not executed, so a new session may execute it. Once is enough. */
     private void attempt(Bytes command, long deadline, CompletableFuture<Outcome> result, boolean first) {
-        CompletableFuture<Outcome> sent = current().submit(command, Duration.ofNanos(deadline - client.now()));
+        CompletableFuture<Outcome> sent = current().submit(command, Duration.ofNanos(deadline - client.context.now()));
         CompletableFuture<?> unusedResult = Futures.cancelling(sent, result);
         CompletableFuture<?> unused = sent.thenAccept(outcome -> {
             if (first

@@ -25,6 +25,7 @@ final class StateComparison {
     private static final long PAUSE_NANOS = 10_000_000;
 
     private final ClusterClient client;
+    private final ClientContext context;
     private final GroupDefinition group;
     private final List<Integer> nodes;
     private final long deadline;
@@ -35,6 +36,7 @@ final class StateComparison {
 
     private StateComparison(ClusterClient client, GroupDefinition group, List<Integer> nodes, long deadline) {
         this.client = client;
+        this.context = client.context;
         this.group = group;
         this.nodes = nodes;
         this.deadline = deadline;
@@ -48,9 +50,9 @@ final class StateComparison {
     }
 
     private void ask(long index) {
-        long by = Math.max(deadline, client.now() + client.setup.timeouts().attempt());
+        long by = Math.max(deadline, context.now() + context.setup.timeouts().attempt());
         IdempotentRequests.FrameFactory question = id -> Messages.status(group.id(), id, index, WAIT_MILLIS);
-        CompletableFuture<?> unused = new Poll<StatusReply>(client, nodes)
+        CompletableFuture<?> unused = new Poll<StatusReply>(context.loop, nodes)
                 .ask(
                         node -> client.ask(new IdempotentRequests.Request(node, by, question, true))
                                 .thenApply(answer -> ((Answer.StatusAnswer) answer).status()),
@@ -66,17 +68,17 @@ final class StateComparison {
         } else if (all.stream().noneMatch(status -> status.getStateHash().isEmpty())
                 && all.stream().map(StatusReply::getStateIndex).distinct().count() == 1) {
             decide(poll.answers, all.iterator().next().getStateIndex());
-        } else if (client.now() >= deadline) {
+        } else if (context.now() >= deadline) {
             fail(ErrorCode.NOT_READY, "were not compared in time: the nodes did not reach a common index");
         } else {
             long index = nextIndex(
                     all.stream().mapToLong(StatusReply::getAppliedIndex).max().orElse(0));
-            client.loop.schedule(PAUSE_NANOS, () -> ask(index));
+            context.loop.schedule(PAUSE_NANOS, () -> ask(index));
         }
     }
 
     private long nextIndex(long applied) {
-        long now = client.now();
+        long now = context.now();
         long ahead = 0;
         if (highest >= 0 && applied > highest) {
             ahead = 1 + (long) ((double) (applied - highest) * lead / Math.max(1, now - seenAt));

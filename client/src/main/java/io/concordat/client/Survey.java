@@ -47,7 +47,7 @@ record Survey(
     private CompletableFuture<Survey> ask(ClusterClient client, Collection<Integer> nodes, long graceNanos) {
         Predicate<SortedMap<Integer, NodeReport>> enough =
                 answers -> client.history() != history || isQuorum(roster(), answers.keySet());
-        return new Poll<NodeReport>(client, nodes)
+        return new Poll<NodeReport>(client.context.loop, nodes)
                 .ask(node -> report(client, node), enough, graceNanos)
                 .thenCompose(poll -> {
                     if (client.history() != history) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first attempt of a read under PBFT: every voter answers from its state, and equal answers of a quorum are the
@@ -24,7 +25,9 @@ final class UnorderedReads {
     /** The least time that the last voters get after the others. */
     private static final long GRACE_NANOS = 5_000_000;
 
-    private final ClusterClient client;
+    private final ClientContext context;
+    private final Router router;
+    private final NodeConnections connections;
     private final IdempotentRequests ordered;
     private final WakeUp wakeUp;
     private final Map<Long, Read> open = new LinkedHashMap<>();
@@ -52,22 +55,24 @@ final class UnorderedReads {
         }
     }
 
-    UnorderedReads(ClusterClient client, IdempotentRequests ordered) {
-        this.client = client;
+    UnorderedReads(ClientContext context, Router router, NodeConnections connections, IdempotentRequests ordered) {
+        this.context = context;
+        this.router = router;
+        this.connections = connections;
         this.ordered = ordered;
-        this.wakeUp = new WakeUp(client.loop, client.clock, this::giveUpLate);
-        this.patience = client.setup.timeouts().alone();
+        this.wakeUp = new WakeUp(context.loop, context.clock, this::giveUpLate);
+        this.patience = context.setup.timeouts().alone();
     }
 
     /** {@code request}: the same read for {@link IdempotentRequests}. */
     void ask(Bytes query, Request request, CompletableFuture<Answer> result) {
-        ClientSetup setup = client.setup;
-        long now = client.now();
-        if (!setup.replies().everyMember() || client.isClosed() || ordered.isFull()) {
+        ClientSetup setup = context.setup;
+        long now = context.now();
+        if (!setup.replies().everyMember() || context.isClosed() || ordered.isFull()) {
             ordered.ask(request, result);
             return;
         }
-        Connection voters = client.leader();
+        Connection voters = router.toGroup();
         if (voters == null || now >= orderAt) {
             orderAt = now + ORDERED_EVERY_NANOS;
             ordered.ask(request, result);
@@ -75,12 +80,13 @@ final class UnorderedReads {
         }
         ReadTally tally = new ReadTally(
                 setup.nodes(), FaultModel.BYZANTINE.quorum(setup.nodes().size()));
-        setup.nodes().stream().filter(node -> !client.isConnected(node)).forEach(tally::refused);
+        setup.nodes().stream().filter(node -> !connections.isOpen(node)).forEach(tally::refused);
         if (tally.canAgreeWithout(absent)) {
             Read read = new Read(request, result, tally, now);
             // Half of the caller's time is left for the ordered read.
             read.giveUpAt = now + Math.min(patience, (request.deadline() - now) / 2);
             open.put(send(voters, query, request), read);
+            ordered.reserve();
             wakeUp.by(read.giveUpAt);
             return;
         }
@@ -94,7 +100,7 @@ final class UnorderedReads {
 
     private long send(Connection voters, Bytes query, Request request) {
         long id = ordered.nextId();
-        voters.send(Messages.unordered(client.setup.group(), id, query, client.timeoutMillis(request.deadline())));
+        voters.send(Messages.unordered(context.setup.group(), id, query, context.timeoutMillis(request.deadline())));
         return id;
     }
 
@@ -117,14 +123,14 @@ final class UnorderedReads {
         }
         boolean agreed = served && read.tally.answered(voter, answer.bytes());
         if (!heardBefore && read.tally.heardQuorum()) {
-            long took = client.now() - read.sentAt;
+            long took = context.now() - read.sentAt;
             bePatientFor(2 * took);
             // A Byzantine voter must not decide how long a read takes whose other answers differ.
-            read.giveUpAt = Math.min(read.giveUpAt, client.now() + Math.max(GRACE_NANOS, took));
+            read.giveUpAt = Math.min(read.giveUpAt, context.now() + Math.max(GRACE_NANOS, took));
         }
         if (agreed) {
-            open.remove(answer.id());
-            client.deliver(() -> read.result.complete(answer));
+            remove(answer.id());
+            context.deliver(() -> read.result.complete(answer));
         } else if (read.tally.canAgreeWithout(absent)) {
             wakeUp.by(read.giveUpAt);
         } else {
@@ -134,7 +140,7 @@ final class UnorderedReads {
     }
 
     private void bePatientFor(long nanos) {
-        ClientSetup.Timeouts timeouts = client.setup.timeouts();
+        ClientSetup.Timeouts timeouts = context.setup.timeouts();
         patience = Math.max(timeouts.alone(), Math.min(nanos, timeouts.attempt()));
     }
 
@@ -145,7 +151,7 @@ final class UnorderedReads {
     }
 
     private void giveUpLate() {
-        long now = client.now();
+        long now = context.now();
         for (Map.Entry<Long, Read> each : List.copyOf(open.entrySet())) {
             Read read = each.getValue();
             if (read.giveUpAt <= now) {
@@ -176,13 +182,17 @@ final class UnorderedReads {
     }
 
     private void order(long id) {
-        Read read = open.remove(id);
+        Read read = remove(id);
         if (read != null && !read.result.isDone()) {
             ordered.ask(read.request, read.result);
         }
     }
 
-    int size() {
-        return open.size();
+    private @Nullable Read remove(long id) {
+        Read read = open.remove(id);
+        if (read != null) {
+            ordered.release();
+        }
+        return read;
     }
 }

@@ -26,20 +26,31 @@ class PrimaryFirstTest {
             2, ALONE.toNanos(), runtime.newLoop("client"), runtime.clock(), () -> List.copyOf(members));
 
     /** Records what it receives. */
-    private final class Member extends Connection {
+    private final class Member implements Connection {
+        private final int node;
         private boolean standing = true;
 
         private Member(int node) {
-            super(node, null);
+            this.node = node;
         }
 
         @Override
-        boolean open() {
+        public int node() {
+            return node;
+        }
+
+        @Override
+        public void drop(String code, String message) {
+            standing = false;
+        }
+
+        @Override
+        public boolean open() {
             return standing;
         }
 
         @Override
-        void send(Frame frame) {
+        public void send(Frame frame) {
             received.add(node() + " receives " + frame.header().toUtf8());
         }
     }

@@ -1,0 +1,63 @@
+package io.concordat.client;
+
+import io.concordat.error.ErrorCode;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** At most one connection to each node, for all sessions and requests of a client. Confined to the client's loop. */
+final class NodeConnections {
+    private final ClientContext context;
+    private final NodeConnection.Events events;
+    private final SortedMap<Integer, NodeConnection> connections = new TreeMap<>();
+
+    NodeConnections(ClientContext context, NodeConnection.Events events) {
+        this.context = context;
+        this.events = events;
+    }
+
+    /** An open connection to {@code node}. Returns null after dialling a new one. */
+    @Nullable
+    Connection to(int node) {
+        Connection existing = connections.get(node);
+        if (existing != null) {
+            return existing.open() ? existing : null;
+        }
+        NodeConnection dialled = new NodeConnection(node, context, events);
+        connections.put(node, dialled);
+        context.setup.dialer().dial(node, dialled);
+        context.loop.schedule(context.setup.timeouts().attempt() * (context.errors.startsSlowly() ? 3 : 1), () -> {
+            if (!dialled.open()) {
+                if (dialled.equals(connections.get(node))) {
+                    context.errors.dialTimedOut();
+                }
+                dialled.drop(
+                        ErrorCode.CONNECTION_LOST.name(), "node " + node + " has not accepted the connection in time");
+            }
+        });
+        return null;
+    }
+
+    boolean isOpen(int node) {
+        Connection existing = connections.get(node);
+        return existing != null && existing.open();
+    }
+
+    /** A copy, with the connections that are not open yet. */
+    List<NodeConnection> all() {
+        return List.copyOf(connections.values());
+    }
+
+    /** As {@link #all}, for some nodes. */
+    List<Connection> of(List<Integer> nodes) {
+        return connections.values().stream()
+                .filter(connection -> nodes.contains(connection.node()))
+                .map(Connection.class::cast)
+                .toList();
+    }
+
+    void remove(NodeConnection connection) {
+        connections.remove(connection.node(), connection);
+    }
+}

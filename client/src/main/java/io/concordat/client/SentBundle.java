@@ -1,0 +1,28 @@
+package io.concordat.client;
+
+/**
+ * A bundle that was sent over one connection. From {@code giveUpAt} on, its answer is not awaited any longer.
+ *
+ * @param bytes its part of the bytes in flight
+ * @param begun whether some of its results have arrived
+ */
+record SentBundle(Connection connection, long first, int count, int bytes, long sentAt, long giveUpAt, boolean begun) {
+    /** How long the rest of an answer may take before the commands are sent again. */
+    private static final long REST_NANOS = 20_000_000;
+
+    boolean covers(long number) {
+        return first <= number && number - first < count;
+    }
+
+    /**
+     * Part of the bundle was answered. The rest follows in the next frame. Or it was not executed, because the
+     * session's stored replies have reached their bound; then sending it again acknowledges them.
+     */
+    SentBundle restSoon(long now) {
+        return new SentBundle(connection, first, count, bytes, sentAt, Math.min(giveUpAt, now + REST_NANOS), true);
+    }
+
+    SentBundle awaitedAtMost(long nanos) {
+        return new SentBundle(connection, first, count, bytes, sentAt, Math.min(giveUpAt, sentAt + nanos), begun);
+    }
+}
