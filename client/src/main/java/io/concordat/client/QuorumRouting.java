@@ -33,8 +33,8 @@ final class QuorumRouting implements Routing {
         int equal = setup.replies().matchingReplies(setup.nodes().size());
         // Learners have connections too, for their status.
         Supplier<Collection<Connection>> voters = () -> connections.of(setup.nodes());
-        this.quorum = new QuorumConnection(new QuorumConnection.PrimaryFirst(
-                equal, setup.timeouts().alone(), context.loop, context.clock, voters));
+        this.quorum = new QuorumConnection(
+                new PrimaryFirst(equal, setup.timeouts().alone(), context.loop, context.clock, voters));
         this.backoff = new Backoff(setup.timeouts().firstBackoff(), context.random);
     }
 

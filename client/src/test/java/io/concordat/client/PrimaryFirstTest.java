@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.Messages.Answer;
-import io.concordat.client.QuorumConnection.PrimaryFirst;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.Messages.Answer;
-import io.concordat.client.QuorumConnection.PrimaryFirst;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
