@@ -15,8 +15,10 @@ import io.concordat.client.ServiceContext;
 import io.concordat.files.ClientFile;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ClusterStatus;
+import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.remote.Receipts;
+import io.concordat.remote.SavedSnapshot;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.services.counter.CounterClient.CounterResult;
 import io.concordat.services.limiter.LimiterClient;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Status, administration, receipts, limits and closing, over real connections. */
 @Timeout(120)
+@SuppressWarnings("deprecation") // programs of 0.3 use admin()
 class ConcordatClientTest {
     private static final Duration LONG = ofSeconds(30);
     private static final LockOptions LASTING =
@@ -163,10 +166,20 @@ class ConcordatClientTest {
         count(member.group("g"));
         count(admin.group("g"));
         admin.counters().add("n", 1).join().orThrow();
-        assertThat(admin.admin().transferLeadership("g", 1).join().leader()).isEqualTo(1);
         assertThatThrownBy(() -> admin.receipts("g")).hasMessageContaining("--protocol pbft");
         assertThatThrownBy(connect("client.toml").admin().saveSnapshots()::join).hasMessageContaining("WRONG_IDENTITY");
+        assertThat(admin.admin().transferLeadership("g", 1).join().leader()).isEqualTo(1);
         assertThat(admin.admin().saveSnapshots().join()).hasSize(2);
+        ConcordatAdmin operator = ConcordatAdmin.connect(home.resolve("admin.toml"));
+        try (operator) {
+            assertThat(operator.transferLeadership("g", 1).leader()).isEqualTo(1);
+            assertThatThrownBy(() -> operator.transferLeadership("h", 1)).hasMessageContaining("USAGE");
+            assertThat(operator.endSessions("g", Bytes.wrap(new byte[16]))).isZero();
+            assertThat(operator.saveSnapshots())
+                    .extracting(SavedSnapshot::group)
+                    .containsExactly("main", "g");
+        }
+        assertThatThrownBy(operator::saveSnapshots).hasMessageContaining("closed");
         admin.close();
         member.close();
         assertThat(count(start(1, "2").group("g"))).isEqualTo("3");

@@ -152,6 +152,15 @@ final class ClientResources {
         return cluster;
     }
 
+    /** For another client, which starts from the newest known epoch and writes no file. */
+    KnownCluster known() {
+        return new KnownCluster(cluster, epochs.history(), null, overrides);
+    }
+
+    ClientFile identity() {
+        return identity;
+    }
+
     /** The cluster in the newest epoch whose configuration is known. */
     ClusterFile present() {
         Configuration configuration = epochs.history().configuration();

@@ -3,10 +3,6 @@ package io.concordat.remote;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
-import io.concordat.client.MemberStatus;
-import io.concordat.client.internal.Durations;
-import io.concordat.client.internal.Futures;
-import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,16 +10,18 @@ import java.util.concurrent.CompletableFuture;
 /**
  * What administrators do to a running cluster. Futures fail with {@link ClientException}; WRONG_IDENTITY means that the
  * client has not connected with {@code admin.toml}. Thread-safe; nothing here blocks.
+ *
+ * @deprecated {@link ConcordatAdmin} has these calls, and all others of an administrator
  */
+@Deprecated
 public final class ClusterAdmin {
-    private static final int ENDED_AT_ONCE = 1_000;
 
     private final ConcordatClient client;
-    private final Duration timeout;
+    private final GroupOperations operations;
 
     ClusterAdmin(ConcordatClient client, Duration timeout) {
         this.client = client;
-        this.timeout = timeout;
+        this.operations = new GroupOperations(client, timeout);
     }
 
     /** A durable snapshot of {@code group} on {@code node}, which holds all batches up to {@code index}. */
@@ -39,32 +37,14 @@ public final class ClusterAdmin {
      * NO_QUORUM if a node does not answer or has no leader.
      */
     public CompletableFuture<List<Snapshot>> saveSnapshots() {
-        long deadline = deadline();
-        return client.status(timeout).thenCompose(status -> {
-            for (MemberStatus member : status.members()) {
-                if (member.leader() == 0) {
-                    throw new ClientException(ErrorCode.NO_QUORUM, "no snapshot was written: " + member);
-                }
-            }
-            return Futures.results(status.members().stream()
-                    .map(member -> save(member, status, deadline))
-                    .toList());
-        });
-    }
-
-    private CompletableFuture<Snapshot> save(MemberStatus member, ClusterStatus status, long deadline) {
-        long committed = status.members(member.group()).stream()
-                .mapToLong(MemberStatus::commitIndex)
-                .max()
-                .orElseThrow();
-        return of(member.group())
-                .saveSnapshot(member.node(), committed, left(deadline))
-                .thenApply(index -> new Snapshot(member.group(), member.node(), index));
+        return operations.saveSnapshots().thenApply(all -> all.stream()
+                .map(saved -> new Snapshot(saved.group(), saved.node(), saved.index()))
+                .toList());
     }
 
     /** As {@link Administration#transferLeadership}. */
     public CompletableFuture<Administration.Leadership> transferLeadership(String group, int node) {
-        return of(group).transferLeadership(node, timeout);
+        return operations.transferLeadership(group, node);
     }
 
     /**
@@ -72,27 +52,6 @@ public final class ClusterAdmin {
      * locks are free at once. Completes with the number of ended sessions.
      */
     public CompletableFuture<Integer> endSessions(String group, Bytes sessionOrKey) {
-        return endSessions(of(group), sessionOrKey, deadline());
-    }
-
-    private static CompletableFuture<Integer> endSessions(Administration group, Bytes whose, long deadline) {
-        CompletableFuture<Integer> some = group.endSessions(whose, left(deadline));
-        return Futures.cancelling(
-                some,
-                some.thenCompose(ended -> ended < ENDED_AT_ONCE
-                        ? some
-                        : endSessions(group, whose, deadline).thenApply(more -> ended + more)));
-    }
-
-    private Administration of(String group) {
-        return Administration.through(client.clientGroup(group).client());
-    }
-
-    private long deadline() {
-        return System.nanoTime() + Durations.nanos(timeout);
-    }
-
-    private static Duration left(long deadline) {
-        return Duration.ofNanos(deadline - System.nanoTime());
+        return operations.endSessions(group, sessionOrKey);
     }
 }

@@ -10,6 +10,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
+import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterChanges;
@@ -36,13 +37,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes a running cluster: members, keys, settings, groups, versions and the protocol.
+ * All that an administrator does to a running cluster. It changes members, keys, settings, groups, versions and the
+ * protocol. It also takes backups and snapshots, moves the leadership, and ends sessions.
  *
  * <pre>{@code
  * try (ConcordatAdmin admin = ConcordatAdmin.connect(Path.of("c/admin.toml"))) {
@@ -379,6 +383,37 @@ public final class ConcordatAdmin implements AutoCloseable {
         } catch (ConfigRefused e) {
             throw new ClientException(
                     e.code(), String.valueOf(e.asIllegalArgument().getMessage()));
+        }
+    }
+
+    /**
+     * Makes every voter write a snapshot of every group, with all commands that were answered before the call. Fails with NO_QUORUM if a voter does not answer or has no leader.
+     */
+    public List<SavedSnapshot> saveSnapshots() {
+        return inGroups(GroupOperations::saveSnapshots);
+    }
+
+    /** As {@link Administration#transferLeadership}; Raft only. */
+    public Administration.Leadership transferLeadership(String group, int node) {
+        return inGroups(groups -> groups.transferLeadership(group, node));
+    }
+
+    /**
+     * Ends the session of {@code group} with this id (16 bytes), or all sessions of this client key (32 bytes). Their
+     * locks are free at once. Returns the number of ended sessions.
+     */
+    public int endSessions(String group, Bytes sessionOrKey) {
+        return inGroups(groups -> groups.endSessions(group, sessionOrKey));
+    }
+
+    /** These calls are rare, so the connections to the other groups last only for one call. */
+    private <T> T inGroups(Function<GroupOperations, CompletableFuture<T>> call) {
+        if (connected.closed.get()) {
+            throw new ClientException(ErrorCode.NO_QUORUM, "the client is closed");
+        }
+        ClientResources resources = connected.resources;
+        try (ConcordatClient client = new ConcordatClient(resources.known(), resources.identity(), timeout)) {
+            return await(checked(() -> call.apply(new GroupOperations(client, timeout))));
         }
     }
 

@@ -51,7 +51,7 @@ public final class ConcordatClient implements AutoCloseable {
     private @Nullable LockClient locks;
     private volatile @Nullable LimiterClient limits;
 
-    private ConcordatClient(KnownCluster cluster, ClientFile identity, Duration timeout) {
+    ConcordatClient(KnownCluster cluster, ClientFile identity, Duration timeout) {
         this.timeout = timeout;
         this.groups = new ClusterConnection.Groups(cluster, identity, SESSION, timeout);
     }
@@ -233,7 +233,12 @@ public final class ConcordatClient implements AutoCloseable {
         return new Receipts(groups.resources(), clientGroup(group), timeout);
     }
 
-    /** Snapshots, leadership and sessions, for a client that has connected with {@code admin.toml}. */
+    /**
+     * Snapshots, leadership and sessions, for a client that has connected with {@code admin.toml}.
+     *
+     * @deprecated use {@link ConcordatAdmin}
+     */
+    @Deprecated
     public ClusterAdmin admin() {
         return new ClusterAdmin(this, timeout);
     }
