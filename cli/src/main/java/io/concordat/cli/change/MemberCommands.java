@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -166,23 +167,19 @@ public final class MemberCommands {
     void promote(
             @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
             @Mixin ChangeOptions options) {
-        apply(options, admin -> {
-            int node = number(admin, member);
-            Configuration now = admin.promote(node);
-            return new Changed(now, admin.history(), node)
-                    .report(options.output, Json.object("role", "voter"), "%s votes");
-        });
+        change(
+                member,
+                options,
+                (admin, node) -> new Changed(admin.promote(node), Json.object("role", "voter"), "%s votes"));
     }
 
     @Command(name = "remove", description = "Remove a voter or a learner, running or not. Stop its process afterwards.")
     void remove(
             @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
             @Mixin ChangeOptions options) {
-        apply(options, admin -> {
-            int node = number(admin, member);
+        change(member, options, (admin, node) -> {
             Configuration now = removing(admin, node, options, () -> admin.remove(node));
-            return new Changed(now, admin.history(), node)
-                    .report(options.output, Json.object("removed", true), "%s is removed");
+            return new Changed(now, Json.object("removed", true), "%s is removed");
         });
     }
 
@@ -220,11 +217,9 @@ public final class MemberCommands {
                             .map(ClusterMember::node)
                             .orElse(named);
             Configuration now = removing(admin, node, options, () -> admin.replace(node, with));
-            return new Changed(now, admin.history(), node)
-                    .report(
-                            options.output,
-                            Json.object("removed", true, "with", with),
-                            "node " + MemberNames.shown(admin.history(), with) + " votes in the place of %s");
+            String text = "node " + MemberNames.shown(admin.history(), with) + " votes in the place of %s";
+            return new Changed(now, Json.object("removed", true, "with", with), text)
+                    .report(options.output, admin.history(), node);
         });
     }
 
@@ -260,8 +255,7 @@ public final class MemberCommands {
             @Option(names = "--force", description = "Accept a host that does not resolve on this machine.")
                     boolean force,
             @Mixin ChangeOptions options) {
-        apply(options, admin -> {
-            int node = number(admin, member);
+        change(member, options, (admin, node) -> {
             Optional<ClusterMember> present = admin.configuration().roster().member(node);
             MemberAddress target =
                     to.address(host -> present.map(ClusterMember::peerPort).orElse(1));
@@ -274,8 +268,7 @@ public final class MemberCommands {
             }
             Configuration now = admin.move(node, target);
             String address = address(now.roster().member(node).orElseThrow());
-            return new Changed(now, admin.history(), node)
-                    .report(options.output, Json.object("address", address), "%s is at " + address);
+            return new Changed(now, Json.object("address", address), "%s is at " + address);
         });
     }
 
@@ -283,12 +276,19 @@ public final class MemberCommands {
     void rotateKey(
             @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
             @Mixin ChangeOptions options) {
-        apply(options, admin -> {
-            int node = number(admin, member);
+        change(member, options, (admin, node) -> {
             Configuration now = admin.rotateKey(node);
             String key = now.roster().member(node).orElseThrow().key().toHex();
-            return new Changed(now, admin.history(), node)
-                    .report(options.output, Json.object("key", key), "%s has the key " + key);
+            return new Changed(now, Json.object("key", key), "%s has the key " + key);
+        });
+    }
+
+    /** Changes the node that {@code member} names, and reports the result. */
+    private static void change(
+            String member, ChangeOptions options, BiFunction<ConcordatAdmin, Integer, Changed> change) {
+        apply(options, admin -> {
+            int node = number(admin, member);
+            return change.apply(admin, node).report(options.output, admin.history(), node);
         });
     }
 
@@ -305,10 +305,9 @@ public final class MemberCommands {
         return MemberArgument.number(member, admin.history());
     }
 
-    /** A change of {@code node} that is in force. */
-    private record Changed(Configuration now, EpochHistory history, int node) {
-        /** {@code %s} in {@code text} stands for the node. */
-        Configuration report(Output output, Map<String, Object> facts, String text) {
+    /** A change of a node that is in force. {@code %s} in {@code text} stands for the node. */
+    private record Changed(Configuration now, Map<String, Object> facts, String text) {
+        Configuration report(Output output, EpochHistory history, int node) {
             List<ClusterMember> voters = now.roster().voters();
             Map<String, Object> result = Json.object("node", node);
             result.putAll(facts);
