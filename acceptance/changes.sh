@@ -3,11 +3,7 @@
 # A script that ends early leaves no bench behind.
 trap 'kill $(jobs -p) 2> /dev/null; tidy_up' EXIT
 
-if spare_few_cores; then
-  # Six PBFT members, of which one always restarts, need most of the CPU.
-  PBFT_KILLS_RATE=${RATE:-8}
-  RATE=${RATE:-40}
-fi
+spare_few_cores && RATE=${RATE:-40}
 
 c() { "$CONCORDAT" "$@" --cluster "$DIR" --timeout 60s -o json; }
 

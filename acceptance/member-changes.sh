@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Under one bench, a cluster grows by two, has every original member replaced, and shrinks by two: nothing is lost, and no
-# answer takes over a second. Then the same while a member gets SIGKILL every 5 s. The nodes warm up for 20 s.
-# PROTOCOLS (raft pbft) and KILLS (false true) choose some of the four runs.
+# answer takes over a second. Then the same while a member gets SIGKILL every 5 s, with no gap above 5 s.
+# The nodes warm up for 20 s. PROTOCOLS (raft pbft) and KILLS (false true) choose some of the four runs.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/changes.sh"
 WARMUP=$(scaled 20 2)
@@ -28,7 +28,6 @@ kill_members() {
 one_run() {
   local nodes=3 old new leaving killer
   [ "$protocol" = pbft ] && nodes=4
-  [ "$name" = pbft-kills ] && local RATE=${PBFT_KILLS_RATE:-${RATE:-0}}
   DIR="$WORK/$name"
   BASE=$(free_base_port 100)
   "$CONCORDAT" init "$DIR" --protocol "$protocol" --base-port "$BASE" --set jvm.heap=256MiB > /dev/null || exit 1
@@ -58,6 +57,7 @@ one_run() {
   if [ "$kills" = true ]; then
     wait "$killer"
     expect "$name: nodes were killed: $(xargs < "$STATE/$name.kills")" test -s "$STATE/$name.kills"
+    expect "$name: no gap over 5 s" jq -e '.longestGapMillis <= 5000' "$STATE/$name.bench"
     "$CONCORDAT" cluster up "$DIR" > /dev/null
   else
     expect_short_gap "$name"
