@@ -67,6 +67,11 @@ abstract class Campaign implements RoleState {
         return Transition.NONE;
     }
 
+    @Override
+    public void postpone(long nanos) {
+        deadline += nanos;
+    }
+
     /** Many groups without a quorum must not keep the node busy. The timer keeps its precision. */
     @Override
     public boolean idle() {

@@ -28,7 +28,6 @@ final class Follower implements RoleState {
     private final ForwardedReads reads;
     private final Acknowledgements acknowledgements;
     private long deadline = UNSET;
-    private boolean excused;
 
     Follower(RaftCore core, ForwardedReads reads, Acknowledgements acknowledgements) {
         this.core = core;
@@ -49,7 +48,6 @@ final class Follower implements RoleState {
 
     private void restartTimer() {
         deadline = core.now() + core.electionTimeout();
-        excused = false;
     }
 
     @Override
@@ -140,7 +138,6 @@ final class Follower implements RoleState {
         if (core.leader.heardFrom(node, nanos)) {
             core.timeout.observe(0, core.now()); // a sleeping group gets no ticks
             deadline = nanos + core.electionTimeout();
-            excused = false;
         }
     }
 
@@ -311,10 +308,9 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public void paused(long nanos) {
-        if (deadline != UNSET && !excused) {
-            deadline += nanos; // a message of the leader may wait in our queue
-            excused = true; // once after each message: when every tick comes late, the timeout must still end
+    public void postpone(long nanos) {
+        if (deadline != UNSET) {
+            deadline += nanos;
         }
     }
 

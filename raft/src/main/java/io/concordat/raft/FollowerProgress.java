@@ -1,12 +1,14 @@
 package io.concordat.raft;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Hash;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.raft.RaftMessage.Position;
 import io.concordat.raft.RaftMessage.Verdict;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +76,7 @@ final class FollowerProgress {
 
     // What was last seen of the follower. These facts are independent of the state and of each other.
     private long lastContact;
-    private boolean excused;
+    private boolean answered;
     private boolean connected = true;
     private boolean full;
     private boolean mayRecover;
@@ -120,6 +122,7 @@ final class FollowerProgress {
 
     void disconnected() {
         connected = false;
+        answered = false;
     }
 
     /** Whether the follower reported a full disk. */
@@ -139,23 +142,28 @@ final class FollowerProgress {
     }
 
     void answeredEntries(Verdict verdict) {
+        answered = true;
         mayRecover = verdict != Verdict.ACCEPTED;
     }
 
     void contacted(long now) {
         lastContact = now;
-        excused = false;
     }
 
-    /**
-     * The leader itself did not run for {@code nanos} and could not read an answer. This extends the deadline once
-     * after each answer: when every tick comes late, a leader without a quorum must still step down.
-     */
-    void paused(long nanos, long now) {
-        if (!excused) {
-            lastContact = Math.min(now, lastContact + nanos);
-            excused = true;
-        }
+    /** See {@link OwnClock}. */
+    void postpone(long nanos, long now) {
+        lastContact = Math.min(now, lastContact + nanos);
+    }
+
+    /** The last entry that the follower has; empty until it has answered for its log on this connection. */
+    OptionalLong held() {
+        return connected && (answered || state == State.SNAPSHOT_OFFERED) ? OptionalLong.of(held) : OptionalLong.empty();
+    }
+
+    /** The hash of the entry before {@link #next}, if that was the last one sent. */
+    @Nullable
+    Hash lastSentHash() {
+        return state == State.REPLICATING && reached != null && reached.index() == next - 1 ? reached.hash() : null;
     }
 
     /** Whether another message may be sent; {@code unsent} bytes wait, and {@code filled} bytes fill a message. */

@@ -9,6 +9,7 @@ import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.raft.LeaderReads.Question;
 import io.concordat.raft.RaftMessage.AppendReply;
@@ -17,6 +18,7 @@ import io.concordat.raft.RaftMessage.HeartbeatReply;
 import io.concordat.raft.RaftMessage.ReadIndex;
 import io.concordat.raft.RaftMessage.ReadIndexReply;
 import io.concordat.raft.RaftMessage.Verdict;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,6 +32,7 @@ final class Leader implements RoleState {
     /** After so many election timeouts without contact, a follower gets a snapshot when it returns. */
     private static final int CONTACT = 8;
 
+    private static final long NEVER = Long.MIN_VALUE;
     private static final Effect.Intake NO_SPACE = new Effect.Intake(Effect.Proposals.NO_SPACE, 0);
 
     private final RaftCore core;
@@ -44,6 +47,9 @@ final class Leader implements RoleState {
     private long tickedAt;
     private long committedAt;
     private long lastCommitNanos;
+    /** Since when a majority of the others has synced an entry that this disk has not. */
+    private long overtakenAt = NEVER;
+
     private long yieldAt = Long.MIN_VALUE;
     private Effect.Intake announced = Effect.Intake.OPEN;
 
@@ -95,6 +101,13 @@ final class Leader implements RoleState {
         }
         core.out.add(new Effect.Accepted(proposal.proposalId(), core.log.lastIndex() + 1, core.term()));
         append(proposal.wallMillis(), proposal.bundles());
+    }
+
+    /** After every event, because under load a tick waits behind many of them. */
+    void heartbeatIfDue() {
+        if (core.now() >= heartbeatAt) {
+            heartbeat();
+        }
     }
 
     /** Reports when the leader begins or ends to hold or refuse proposals. */
@@ -183,7 +196,8 @@ final class Leader implements RoleState {
 
     @Override
     public Transition tick() {
-        if (core.diskStalls() || !hasQuorum()) {
+        if (holdsUpGroup() || !hasQuorum()) {
+            core.out.because(hasQuorum() ? "its disk is far behind those of the others" : "no majority answers");
             core.timeout.termRanOut(core.term());
             return Transition.FOLLOW;
         }
@@ -192,9 +206,7 @@ final class Leader implements RoleState {
             time.skip(core.now() - tickedAt, core.now()); // no client can renew its session either
         }
         tickedAt = core.now();
-        if (core.now() >= heartbeatAt) {
-            heartbeat();
-        }
+        heartbeatIfDue();
         yieldForSpace();
         followers.forEach((node, progress) -> {
             if (progress.overdue(core.now(), core.timeout.nanos() / 2)) {
@@ -203,6 +215,22 @@ final class Leader implements RoleState {
             replication.replicate(node, progress, core.now());
         });
         return Transition.NONE;
+    }
+
+    /** A leader executes only what its own disk has. If all disks are slow, another leader would be no faster. */
+    private boolean holdsUpGroup() {
+        return overtakenAt != NEVER && core.now() - overtakenAt >= core.timeout.nanos();
+    }
+
+    /** A follower with a full disk cannot catch up, however slow the clients are. */
+    List<MemberProgress> progressOfVoters() {
+        List<MemberProgress> all = new ArrayList<>();
+        followers.forEach((node, progress) -> {
+            if ((inContact(progress, CONTACT) || progress.mayBeRecovering()) && !progress.isFull()) {
+                progress.held().ifPresent(index -> all.add(new MemberProgress(node, index)));
+            }
+        });
+        return all;
     }
 
     @Override
@@ -316,6 +344,7 @@ final class Leader implements RoleState {
 
     @Override
     public Transition synced() {
+        overtakenAt = NEVER;
         advanceCommit();
         return Transition.NONE;
     }
@@ -342,6 +371,9 @@ final class Leader implements RoleState {
         if (log.commit() > before) {
             lastCommitNanos = core.now() - committedAt;
             committedAt = core.now();
+        }
+        if (overtakenAt == NEVER && log.commit() > log.durable()) {
+            overtakenAt = core.now();
         }
         if (before < firstOwn && log.commit() >= firstOwn) {
             reads.release(log.commit());
@@ -411,9 +443,16 @@ final class Leader implements RoleState {
     }
 
     @Override
+    public void postpone(long nanos) {
+        followers.values().forEach(progress -> progress.postpone(nanos, core.now()));
+        if (overtakenAt != NEVER) {
+            overtakenAt += nanos;
+        }
+    }
+
+    @Override
     public void paused(long nanos) {
         reads.revoke();
-        followers.values().forEach(p -> p.paused(nanos, core.now()));
         // All members may have been suspended. Then no client could renew its session.
         time.skip(nanos - core.config.electionNanos() / 2, core.now());
         tickedAt = core.now();

@@ -46,7 +46,8 @@ final class PeerMessages implements RaftMessage.Visitor {
     @Override
     public void on(int sender, PreVote request) {
         if (voter.answers()) {
-            boolean granted = voter.wouldVote(request, core.now());
+            boolean granted = voter.wouldVote(request, core.now())
+                    && !(roles.current() instanceof PreCandidate own && own.goesBefore(sender, request));
             core.out.send(sender, new PreVoteReply(core.term(), request.round(), granted));
         }
     }

@@ -4,6 +4,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -26,6 +27,7 @@ public final class RaftProtocol implements Protocol {
     private final SnapshotRequests snapshotRequests;
     private final TreeMap<Integer, Long> incarnations = new TreeMap<>();
     private final long pauseNanos;
+    private final OwnClock clock;
     private final Event.Visitor writable = new WhileWritable();
     private final LateAcknowledgements lateAcknowledgements = new LateAcknowledgements();
     private long lastTick = Long.MIN_VALUE;
@@ -38,6 +40,7 @@ public final class RaftProtocol implements Protocol {
         this.fromPeers = new PeerMessages(core, roles);
         this.snapshotRequests = new SnapshotRequests(out::add);
         this.pauseNanos = core.config.electionNanos() / 2;
+        this.clock = new OwnClock(core.config.electionNanos() / 4);
     }
 
     @Override
@@ -46,7 +49,7 @@ public final class RaftProtocol implements Protocol {
         if (failed) {
             refuse(event);
         } else {
-            notePause(now, event);
+            noteTime(now, event);
             event.accept(writable);
             roles.settle();
             core.finishStep();
@@ -59,15 +62,20 @@ public final class RaftProtocol implements Protocol {
         }
     }
 
-    /** After a long pause, leases and timers are invalid. Must run before any event that waited meanwhile. */
-    private void notePause(long now, Event event) {
+    /** Late ticks postpone timers, and a long pause ends leases. Must run before any event that waited meanwhile. */
+    private void noteTime(long now, Event event) {
+        long lost = clock.lost(now);
+        if (lost > 0) {
+            core.log.writes.postpone(lost);
+            roles.current().postpone(lost);
+        }
         if (lastTick != Long.MIN_VALUE && now - lastTick > pauseNanos) {
-            core.log.writes.paused(now - lastTick);
             roles.current().paused(now - lastTick);
             lastTick = now;
         }
         if (event instanceof Event.Tick) {
             lastTick = now;
+            clock.ticked(now);
         }
     }
 
@@ -125,6 +133,11 @@ public final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public List<MemberProgress> progressOfVoters() {
+        return roles.current() instanceof Leader leader ? leader.progressOfVoters() : List.of();
+    }
+
+    @Override
     public long idleNanos() {
         return !failed && roles.current().idle() ? core.config.idleNanos() : 0;
     }
@@ -149,6 +162,7 @@ public final class RaftProtocol implements Protocol {
     @Override
     public void sleptUntil(long nanos) {
         lastTick = Math.max(lastTick, nanos);
+        clock.ticked(nanos);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.concordat.raft.RaftMessage.Position;
 import io.concordat.runtime.Invariant;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends a follower what it lacks: from memory before the leader's own write is done, or from disk. */
 final class Replication {
@@ -37,7 +38,8 @@ final class Replication {
                 offer(node, progress, now);
                 return;
             }
-            Hash before = log.knownHash(progress.next() - 1);
+            Hash known = hashBefore(progress);
+            Hash before = known == null ? log.knownHash(progress.next() - 1) : known;
             List<LogEntry> entries = before == null ? null : log.cache.range(progress.next(), log.lastIndex(), full);
             if (before == null || entries == null) {
                 if (progress.admits(full, full)) {
@@ -77,13 +79,22 @@ final class Replication {
         }
     }
 
-    /** Also reads the entry before the next one, because its hash is where the chain begins. */
+    /** Reads the entries of one message. A follower that catches up would otherwise cost each entry several reads. */
     private void readFor(FollowerProgress progress) {
-        long from = Math.max(log.boundary().index() + 1, progress.next() - 1);
+        long from = readFrom(progress);
         long to = Math.max(from, log.durable());
         long token = readTokens.getAsLong();
         progress.reading(token);
-        out.add(new Effect.ReadLog(token, from, to, config.readBytes()));
+        out.add(new Effect.ReadLog(token, from, to, from < progress.next() ? config.readBytes() : config.appendBytes()));
+    }
+
+    /** A message begins with the hash of the entry before its first one. If that is unknown, the entry is read too. */
+    private long readFrom(FollowerProgress progress) {
+        return hashBefore(progress) == null ? progress.next() - 1 : progress.next();
+    }
+
+    private @Nullable Hash hashBefore(FollowerProgress progress) {
+        return progress.next() - 1 == log.boundary().index() ? log.boundary().hash() : progress.lastSentHash();
     }
 
     /** Sends what was read if the follower still lacks it; otherwise the next tick continues. */
@@ -91,15 +102,14 @@ final class Replication {
         if (!progress.readDone(read.token())) {
             return;
         }
-        long from = Math.max(log.boundary().index() + 1, progress.next() - 1);
         List<LogEntry> found = read.entries();
-        if (!log.confirms(found, from)) {
+        if (progress.next() <= log.boundary().index() || !log.confirms(found, readFrom(progress))) {
             return;
         }
         int limit = config.appendBytes();
-        boolean withPrevious = from < progress.next();
-        Hash before = withPrevious ? found.get(0).hash() : log.boundary().hash();
-        List<LogEntry> entries = upTo(found, withPrevious ? 1 : 0, limit);
+        Hash known = hashBefore(progress);
+        Hash before = known == null ? found.get(0).hash() : known;
+        List<LogEntry> entries = upTo(found, known == null ? 1 : 0, limit);
         if (entries.isEmpty()) {
             entries = log.cache.range(progress.next(), log.lastIndex(), limit);
         }

@@ -41,6 +41,9 @@ interface RoleState {
         return Transition.NONE;
     }
 
+    /** The {@link OwnClock} has lost {@code nanos}, so timeouts end that much later. */
+    default void postpone(long nanos) {}
+
     /** Ticks were missing for {@code nanos}: conclusions from elapsed time are invalid. */
     default void paused(long nanos) {}
 

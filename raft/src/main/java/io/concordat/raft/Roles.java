@@ -85,6 +85,7 @@ final class Roles {
     void settle() {
         transfer.settle(role instanceof Leader, core.leader.node(), core.now());
         if (role instanceof Leader leader) {
+            leader.heartbeatIfDue();
             leader.announceIntake();
         }
     }

@@ -15,7 +15,6 @@ final class WriteTracker {
     private long durable;
     private long issued;
     private long done;
-    private boolean excused;
 
     WriteTracker(long durable, long nextSeq) {
         this.durable = durable;
@@ -44,7 +43,6 @@ final class WriteTracker {
     void done(long seq) {
         Invariant.check(seq <= issued, "write %d done, only %d issued", seq, issued);
         done = Math.max(done, seq);
-        excused = false;
         while (!pending.isEmpty() && pending.getFirst().seq() <= done) {
             Pending p = pending.removeFirst();
             if (p.from() <= p.to()) {
@@ -66,13 +64,9 @@ final class WriteTracker {
         return done;
     }
 
-    /**
-     * The whole replica did not run for {@code nanos}. The disk is not blamed for that, but only once after each
-     * completed write: when every tick comes late, a stalled disk must still be detected.
-     */
-    void paused(long nanos) {
-        int count = excused ? 0 : pending.size();
-        excused |= count > 0;
+    /** See {@link OwnClock}. */
+    void postpone(long nanos) {
+        int count = pending.size();
         for (int i = 0; i < count; i++) {
             Pending p = pending.removeFirst();
             pending.addLast(new Pending(p.seq(), p.from(), p.to(), p.issuedAt() + nanos));

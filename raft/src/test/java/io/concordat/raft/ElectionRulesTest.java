@@ -13,6 +13,7 @@ import io.concordat.raft.RaftMessage.PreVote;
 import io.concordat.raft.RaftMessage.PreVoteReply;
 import io.concordat.raft.RaftMessage.RequestVote;
 import io.concordat.raft.RaftMessage.VoteReply;
+import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -298,14 +299,50 @@ class ElectionRulesTest {
 
     @Test
     void R50_aLeaderWhoseDiskStallsStepsDown() {
-        Bench b = Bench.leader(3);
-        b.replica.autoSync = false;
-        b.cluster.propose(1);
-        for (int i = 0; i < 60; i++) {
-            b.tick(1);
-            b.answer(2, 0);
+        TestCluster c = TestCluster.led(3, 1);
+        c.at(1).autoSync = false;
+        c.propose(1);
+        c.run(60);
+        assertThat(c.at(1).role()).isEqualTo(Role.FOLLOWER);
+    }
+
+    @Test
+    void R90_aLeaderStaysWhenAllDisksAreSlow() {
+        TestCluster c = TestCluster.led(3, 1);
+        List.of(1, 2, 3).forEach(node -> c.at(node).autoSync = false);
+        c.propose(1);
+        for (int node : List.of(3, 2, 1)) {
+            c.run(node == 3 ? 200 : 20);
+            c.at(node).syncAll();
+            c.at(node).pump();
         }
-        assertThat(b.replica.role()).isEqualTo(Role.FOLLOWER);
+        c.run(20);
+        assertThat(c.at(1).leads()).isTrue();
+        assertThat(c.at(1).term()).isEqualTo(1);
+    }
+
+    @Test
+    void R91_twoMembersThatCampaignAtOnceNeedOneTerm() {
+        TestCluster c = TestCluster.led(3, 1);
+        c.at(1).crash();
+        c.tick(101);
+        assertThat(List.of(c.at(2).role(), c.at(3).role())).containsOnly(Role.CANDIDATE);
+        c.network.clear();
+        c.tick(10);
+        c.settle();
+        assertThat(c.leader()).hasValueSatisfying(leader -> assertThat(leader.term()).isEqualTo(2));
+    }
+
+    @Test
+    void R92_aPreCandidateThatCannotWinRefusesItsRivalOnlyOnce() {
+        Bench b = new Bench(5);
+        b.tick(101);
+        for (int i = 0; i < 2; i++) {
+            b.receive(2, new RaftMessage.PreVote(0, 1, 0, 1));
+        }
+        assertThat(b.sent(RaftMessage.PreVoteReply.class))
+                .extracting(RaftMessage.PreVoteReply::granted)
+                .containsExactly(false, true);
     }
 
     @Test

@@ -43,6 +43,26 @@ class PauseRulesTest {
     }
 
     @Test
+    void R93_aLeaderWhoseAnswersWaitBehindLateTicksStays() {
+        TestCluster c = TestCluster.led(3, 1);
+        for (int i = 0; i < 3; i++) {
+            c.now += 400 * MILLI;
+            c.tick(1);
+        }
+        assertThat(c.at(1).leads()).isTrue();
+        assertThat(c.network).noneMatch(flying -> flying.message() instanceof RaftMessage.PreVote);
+    }
+
+    @Test
+    void R94_aHeartbeatThatIsDueDoesNotWaitForTheNextTick() {
+        Bench b = Bench.leader(3);
+        b.silence();
+        b.cluster.now += 100 * MILLI;
+        b.answer(2, 0);
+        assertThat(b.sent(RaftMessage.Heartbeat.class)).hasSize(2);
+    }
+
+    @Test
     void aPauseOfAllMembersDeposesNoLeader() {
         TestCluster c = TestCluster.led(3, 1);
         c.now += 60_000 * MILLI;

@@ -7,6 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.raft.RaftMessage.AppendEntries;
 import io.concordat.raft.RaftMessage.AppendReply;
@@ -200,6 +201,37 @@ class ReplicationRulesTest {
                 .orElseThrow();
         assertThat(sent.previous()).isEqualTo(Bench.at(held, 2));
         assertThat(sent.last()).as("one entry, the next").isEqualTo(Bench.at(held, 3));
+    }
+
+    @Test
+    void R95_aFollowerThatCatchesUpCostsOneReadOfEachEntry() {
+        Bench b = new Bench(3, new Recovery.Intact(), 1, 1, 1, 1, 1, 1, 1);
+        b.becomeLeader();
+        b.replica.autoRead = false;
+        List<LogEntry> held = List.copyOf(b.replica.disk.log.values());
+        b.receive(2, new AppendReply(2, Verdict.ACCEPTED, Bench.at(held, 2), 0, 1));
+        b.replica.step(new Event.LogRead(lastRead(b).token(), held.subList(1, 4)));
+        b.silence();
+
+        assertThat(lastRead(b).from()).isEqualTo(5);
+        b.replica.step(new Event.LogRead(lastRead(b).token(), held.subList(4, 6)));
+        AppendEntries sent = b.lastSent(AppendEntries.class);
+        assertThat(sent.previous()).isEqualTo(Bench.at(held, 4));
+        assertThat(sent.last()).isEqualTo(Bench.at(held, 6));
+    }
+
+    @Test
+    void aLeaderReportsTheProgressOfFollowersThatHaveAnsweredAndCanCatchUp() {
+        Bench b = Bench.leader(3);
+        assertThat(b.replica.protocol().progressOfVoters()).isEmpty();
+        b.acknowledge(2, 1);
+        b.acknowledge(3, 2);
+        assertThat(b.replica.protocol().progressOfVoters())
+                .containsExactly(new MemberProgress(2, 1), new MemberProgress(3, 2));
+
+        b.receive(2, new RaftMessage.HeartbeatReply(1, 0, true));
+        b.replica.step(new Event.PeerUnreachable(3, true));
+        assertThat(b.replica.protocol().progressOfVoters()).isEmpty();
     }
 
     private static Effect.ReadLog lastRead(Bench b) {

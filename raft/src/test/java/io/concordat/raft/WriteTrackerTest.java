@@ -69,7 +69,7 @@ class WriteTrackerTest {
     void R50_aStalledWriteIsDetectedButAPauseIsExcused() {
         writes.issue(1, 4, 4, 100);
         assertThat(writes.stallNanos(150)).isEqualTo(50);
-        writes.paused(50);
+        writes.postpone(50);
         assertThat(writes.stallNanos(150)).isZero();
     }
 }
