@@ -19,7 +19,7 @@ run_case() {
   "$CONCORDAT" init "$dir" --protocol "$PROTOCOL" --base-port "$(free_base_port)" --set jvm.heap=1GiB \
     ${names:+--set "groups=$names"} > /dev/null || exit 1
   timeout 300 java -Xlog:disable -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -Djava.io.tmpdir="$WORK" \
-    ${ARCHIVE:+"-XX:SharedArchiveFile=$ARCHIVE"} -cp "$PROGRAM_CLASSPATH:$WORK/classes" BusyMachine \
+    ${ARCHIVE:+"-XX:SharedArchiveFile=$ARCHIVE"} ${CONCORDAT_JAVA_OPTIONS:-} -cp "$PROGRAM_CLASSPATH:$WORK/classes" BusyMachine \
     "$ROW" "$dir" "$1" "$SCALE" "$STATE/$PROTOCOL" "$CPUS" > "$STATE/$PROTOCOL.json" 2> "$STATE/$PROTOCOL/timeline" &
   wait $! || { tail -n 20 "$STATE/$PROTOCOL/timeline" >&2; exit 1; }
   rm -rf "$dir"

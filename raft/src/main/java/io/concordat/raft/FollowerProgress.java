@@ -157,7 +157,9 @@ final class FollowerProgress {
 
     /** The last entry that the follower has; empty until it has answered for its log on this connection. */
     OptionalLong held() {
-        return connected && (answered || state == State.SNAPSHOT_OFFERED) ? OptionalLong.of(held) : OptionalLong.empty();
+        return connected && (answered || state == State.SNAPSHOT_OFFERED)
+                ? OptionalLong.of(held)
+                : OptionalLong.empty();
     }
 
     /** The hash of the entry before {@link #next}, if that was the last one sent. */

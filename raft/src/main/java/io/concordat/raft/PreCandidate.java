@@ -39,7 +39,8 @@ final class PreCandidate extends Campaign {
      */
     boolean goesBefore(int rival, PreVote request) {
         LogTail tail = core.log.tail();
-        boolean tie = request.term() == core.term() && request.lastTerm() == tail.term() && request.index() == tail.index();
+        boolean tie =
+                request.term() == core.term() && request.lastTerm() == tail.term() && request.index() == tail.index();
         if (!tie || rank(rival) < rank(core.self) || !refusedRivals.add(rival)) {
             return false;
         }
@@ -49,7 +50,8 @@ final class PreCandidate extends Campaign {
 
     /** It differs between the groups of a node, so that their leaders do too. */
     private int rank(int node) {
-        List<Integer> voters = core.members().members().stream().map(Member::node).toList();
+        List<Integer> voters =
+                core.members().members().stream().map(Member::node).toList();
         return Math.floorMod(voters.indexOf(node) + core.context.group(), voters.size());
     }
 

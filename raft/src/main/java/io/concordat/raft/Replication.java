@@ -85,7 +85,8 @@ final class Replication {
         long to = Math.max(from, log.durable());
         long token = readTokens.getAsLong();
         progress.reading(token);
-        out.add(new Effect.ReadLog(token, from, to, from < progress.next() ? config.readBytes() : config.appendBytes()));
+        out.add(new Effect.ReadLog(
+                token, from, to, from < progress.next() ? config.readBytes() : config.appendBytes()));
     }
 
     /** A message begins with the hash of the entry before its first one. If that is unknown, the entry is read too. */

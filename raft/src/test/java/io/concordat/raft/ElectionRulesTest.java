@@ -330,7 +330,8 @@ class ElectionRulesTest {
         c.network.clear();
         c.tick(10);
         c.settle();
-        assertThat(c.leader()).hasValueSatisfying(leader -> assertThat(leader.term()).isEqualTo(2));
+        assertThat(c.leader())
+                .hasValueSatisfying(leader -> assertThat(leader.term()).isEqualTo(2));
     }
 
     @Test
