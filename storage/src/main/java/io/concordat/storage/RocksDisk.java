@@ -5,10 +5,14 @@ import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.FileFolder.FreeSpace;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,8 +23,12 @@ public final class RocksDisk implements Disk {
     private final DataDirectory directory;
     private final RocksStore store;
     private final boolean sync;
-    private final Map<Integer, FileSlots> slots = new TreeMap<>();
-    private final Map<Integer, FileFolder> folders = new TreeMap<>();
+    private final Map<Integer, FileSlots> slots = new ConcurrentHashMap<>();
+    private final Map<Integer, FileFolder> folders = new ConcurrentHashMap<>();
+    /** Creating a group's files waits for the disk, so different groups do it at the same time. */
+    private final Map<Integer, Object> groupLocks = new ConcurrentHashMap<>();
+
+    private final ReadWriteLock closing = new ReentrantReadWriteLock();
     private final WatermarkSyncs syncs = new WatermarkSyncs();
     private final FreeSpace space;
     private boolean closed;
@@ -80,28 +88,38 @@ public final class RocksDisk implements Disk {
     }
 
     @Override
-    public synchronized SlotFile slots(int group) throws IOException {
-        if (closed) {
-            throw new IOException("the disk is closed");
+    public SlotFile slots(int group) throws IOException {
+        closing.readLock().lock();
+        try {
+            if (closed) {
+                throw new IOException("the disk is closed");
+            }
+            return once(slots, group, "slots", file -> FileSlots.open(file, syncs.of(group), sync));
+        } finally {
+            closing.readLock().unlock();
         }
-        FileSlots open = slots.get(group);
-        if (open == null) {
-            String name = Integer.toUnsignedString(group);
-            open = FileSlots.open(directory.path().resolve("slots").resolve(name), syncs.of(group), sync);
-            slots.put(group, open);
-        }
-        return open;
     }
 
     @Override
-    public synchronized SnapshotFolder snapshots(int group) throws IOException {
-        FileFolder open = folders.get(group);
-        if (open == null) {
-            String name = Integer.toUnsignedString(group);
-            open = FileFolder.open(directory.path().resolve("snapshots").resolve(name), sync, space);
-            folders.put(group, open);
+    public SnapshotFolder snapshots(int group) throws IOException {
+        closing.readLock().lock();
+        try {
+            return once(folders, group, "snapshots", folder -> FileFolder.open(folder, sync, space));
+        } finally {
+            closing.readLock().unlock();
         }
-        return open;
+    }
+
+    private <T> T once(Map<Integer, T> opened, int group, String kind, SideBySide.Step<Path, T> opening)
+            throws IOException {
+        synchronized (groupLocks.computeIfAbsent(group, same -> new Object())) {
+            T open = opened.get(group);
+            if (open == null) {
+                open = opening.apply(directory.path().resolve(kind).resolve(Integer.toUnsignedString(group)));
+                opened.put(group, open);
+            }
+            return open;
+        }
     }
 
     @Override
@@ -123,7 +141,16 @@ public final class RocksDisk implements Disk {
         close(false);
     }
 
-    private synchronized void close(boolean seal) throws IOException {
+    private void close(boolean seal) throws IOException {
+        closing.writeLock().lock();
+        try {
+            closeOnce(seal);
+        } finally {
+            closing.writeLock().unlock();
+        }
+    }
+
+    private void closeOnce(boolean seal) throws IOException {
         if (closed) {
             return;
         }

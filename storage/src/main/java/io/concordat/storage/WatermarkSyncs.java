@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 /**
  * The threads that sync watermarks. Each group has a file, and a vote waits for the syncs of all files that are due.
  * One after the other, those of a thousand groups would last an election timeout; syncs that run together share the
- * flushes of the device. The owner guards it.
+ * flushes of the device. Thread-safe.
  */
 final class WatermarkSyncs {
     private static final int THREADS = 8;
@@ -21,7 +21,7 @@ final class WatermarkSyncs {
     private final Map<Integer, ExecutorService> threads = new TreeMap<>();
 
     /** The syncs of one group keep their order. */
-    Executor of(int group) {
+    synchronized Executor of(int group) {
         return threads.computeIfAbsent(
                 Math.floorMod(group, THREADS),
                 same -> Executors.newSingleThreadExecutor(task -> {
@@ -32,7 +32,7 @@ final class WatermarkSyncs {
     }
 
     /** Waits for the syncs that were submitted. */
-    void close() throws StorageException {
+    synchronized void close() throws StorageException {
         threads.values().forEach(ExecutorService::shutdown);
         for (ExecutorService thread : threads.values()) {
             if (!Uninterruptibly.await(Duration.ofSeconds(60), thread::awaitTermination)) {

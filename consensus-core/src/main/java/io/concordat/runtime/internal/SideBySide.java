@@ -1,0 +1,72 @@
+package io.concordat.runtime.internal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Runs steps that wait for the disk on several threads, because syncs that run together share a flush. */
+public final class SideBySide {
+    private SideBySide() {}
+
+    /** One step. */
+    @FunctionalInterface
+    public interface Step<T, R> {
+        R apply(T item) throws IOException;
+    }
+
+    /**
+     * Returns the results in the order of {@code items}. With one thread or one item, the caller's thread does the work.
+     * After a failure no further step begins, and the failure of the earliest item is thrown. In any case, no step runs
+     * any more when this method ends.
+     */
+    public static <T, R> List<R> map(List<T> items, int threads, Step<T, R> step) throws IOException {
+        List<R> results = new ArrayList<>();
+        if (threads == 1 || items.size() == 1) {
+            for (T item : items) {
+                results.add(step.apply(item));
+            }
+            return results;
+        }
+        List<CompletableFuture<Ended<R>>> ends = new ArrayList<>();
+        items.forEach(item -> ends.add(new CompletableFuture<>()));
+        AtomicInteger next = new AtomicInteger();
+        AtomicBoolean failed = new AtomicBoolean();
+        OwnedThreads workers = new OwnedThreads();
+        for (int i = 0; i < Math.min(threads, items.size()); i++) {
+            Thread worker = workers.create("concordat-open-" + i, () -> {
+                int at;
+                while (!failed.get() && (at = next.getAndIncrement()) < items.size()) {
+                    ends.get(at).complete(attempt(step, items.get(at), failed));
+                }
+            });
+            worker.start();
+        }
+        while (!workers.running(Duration.ofMinutes(1)).isEmpty()) {
+            // The caller would close the disk under them.
+        }
+        for (CompletableFuture<Ended<R>> end : ends) {
+            results.add(end.join().result());
+        }
+        return results;
+    }
+
+    private interface Ended<R> {
+        R result() throws IOException;
+    }
+
+    private static <T, R> Ended<R> attempt(Step<T, R> step, T item, AtomicBoolean failed) {
+        try {
+            R result = step.apply(item);
+            return () -> result;
+        } catch (IOException | RuntimeException | Error e) {
+            failed.set(true);
+            return () -> {
+                throw e;
+            };
+        }
+    }
+}
