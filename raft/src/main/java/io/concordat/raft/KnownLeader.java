@@ -3,7 +3,9 @@ package io.concordat.raft;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.StepOutput;
 
-/** The leader of the present term as this replica sees it: who it is, when it last sent, and whether its lease binds. */
+/**
+ * The leader of the present term as this replica sees it: who it is, when it last sent, and whether its lease binds.
+ */
 final class KnownLeader {
     private final int self;
     private final boolean leasesBind;

@@ -45,7 +45,8 @@ final class RaftSnapshots {
     }
 
     /**
-     * Compacts the log: a snapshot of the state that was executed here is durable. Other members may still ask for the entries after {@code neededAfter}.
+     * Compacts the log: a snapshot of the state that was executed here is durable. Other members may still ask for the
+     * entries after {@code neededAfter}.
      */
     void taken(SnapshotMark mark, long neededAfter) {
         SnapshotMark newest = log.snapshot();

@@ -22,7 +22,7 @@
  *   <li>A leader steps down in {@code Leader.tick} (no quorum, or its disk stalls) and {@code Roles.adopt} (a later
  *       term).
  *   <li>{@code Roles} has the table of all transitions and makes them; a role only returns the one that it asks for.
- *   <li>{@code PeerMessages} applies the rules of all roles to a message, and {@code RaftCore} holds their shared state.
+ *   <li>{@code PeerMessages} has the rules for messages in all roles, and {@code RaftCore} their shared state.
  * </ul>
  */
 @NullMarked
