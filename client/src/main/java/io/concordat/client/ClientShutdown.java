@@ -8,7 +8,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Closes clients so that they leave nothing in the cluster: no lock, no reserved token and no session. */
+/**
+ * Closes clients so that they leave nothing in the cluster: no lock, no reserved token and no session.
+ *
+ * @deprecated unsupported: it is exported only for the other modules of Concordat. {@code ConcordatClient.close} and
+ *     {@code Node.close} do this
+ */
+@Deprecated
 public final class ClientShutdown {
     private static final Duration SERVICES = Duration.ofSeconds(1);
     private static final Duration SESSIONS = Duration.ofSeconds(2);

@@ -113,7 +113,12 @@ public final class ClusterChanges {
                 });
     }
 
-    /** What {@code node} says about itself. */
+    /**
+     * What {@code node} says about itself.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public CompletableFuture<NodeReport> report(int node, Duration timeout) {
         return within(timeout, () -> Survey.report(client, node));

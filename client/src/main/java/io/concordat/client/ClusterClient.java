@@ -70,7 +70,10 @@ public final class ClusterClient implements AutoCloseable {
     /**
      * A client that follows changes of the cluster. {@code setup} describes epoch 0. Its dialer must reach the members
      * of each epoch that {@code epochs} learns.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
      */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public ClusterClient(ClientSetup setup, KnownEpochs epochs) {
         this(setup, Optional.of(epochs));
@@ -112,7 +115,12 @@ public final class ClusterClient implements AutoCloseable {
         return known == null ? 0 : known.history().epoch();
     }
 
-    /** The verified epochs of group 0. Throws {@link IllegalStateException} if this client does not follow them. */
+    /**
+     * The verified epochs of group 0. Throws {@link IllegalStateException} if this client does not follow them.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public EpochHistory history() {
         return known().history();

@@ -9,7 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** What the client of a service, such as locks, needs of a {@link ClusterClient}. Thread-safe; nothing here blocks. */
+/**
+ * What the client of a service, such as locks, needs of a {@link ClusterClient}. Thread-safe; nothing here blocks.
+ *
+ * @deprecated unsupported: it is exported only for the other modules of Concordat. Build a service on {@link
+ *     io.concordat.api.Group} or {@link ClientSession}
+ */
+@Deprecated
 public final class ServiceContext {
     private final ClusterClient client;
 

@@ -127,7 +127,12 @@ public final class ClusterConnection implements AutoCloseable {
             this.timeout = timeout;
         }
 
-        /** For a node, which passes on its verified epochs: the first members may be gone before the first request. */
+        /**
+         * For a node, which passes on its verified epochs: the first members may be gone before the first request.
+         *
+         * @deprecated unsupported: it is exported only for the other modules of Concordat
+         */
+        @Deprecated
         @SuppressWarnings("exports") // for the other modules of Concordat
         public synchronized void learn(EpochHistory history) {
             if (resources != null) {

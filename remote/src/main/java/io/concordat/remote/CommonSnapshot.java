@@ -40,13 +40,13 @@ final class CommonSnapshot {
     private final Configuration configuration;
     private final GroupDefinition group;
     private final Duration timeout;
-    private final List<Voter> voters;
+    private final List<AskedVoter> voters;
     private long nextRound = System.nanoTime();
 
     /** {@code sources}: the nodes that claim to have it. */
     record Found(SnapshotId id, List<Integer> sources) {}
 
-    private static final class Voter {
+    private static final class AskedVoter {
         final int node;
 
         @Nullable
@@ -57,7 +57,7 @@ final class CommonSnapshot {
         List<SnapshotId> offers = List.of();
         String state = "it has not answered";
 
-        Voter(int node) {
+        AskedVoter(int node) {
             this.node = node;
         }
     }
@@ -69,7 +69,7 @@ final class CommonSnapshot {
         this.group = group;
         this.timeout = timeout;
         this.voters = configuration.roster().voters().stream()
-                .map(voter -> new Voter(voter.node()))
+                .map(voter -> new AskedVoter(voter.node()))
                 .toList();
     }
 
@@ -109,7 +109,7 @@ final class CommonSnapshot {
         }
     }
 
-    private void collect(Voter voter) {
+    private void collect(AskedVoter voter) {
         CompletableFuture<Bytes> asked = voter.asked;
         if (asked == null || !asked.isDone()) {
             return;
@@ -151,8 +151,8 @@ final class CommonSnapshot {
 
     /** Under PBFT a voter writes its next checkpoint. A quorum is asked at once, so that they choose the same. */
     private void ask(Bytes question) {
-        List<Voter> ready = new ArrayList<>();
-        for (Voter voter : voters) {
+        List<AskedVoter> ready = new ArrayList<>();
+        for (AskedVoter voter : voters) {
             if (voter.asked == null && voter.sessionIndex <= 0) {
                 voter.asked = list(voter, question);
             } else if (voter.asked == null) {
@@ -166,14 +166,14 @@ final class CommonSnapshot {
         if (due && System.nanoTime() - nextRound >= 0) {
             nextRound = System.nanoTime() + ROUND_NANOS;
             ready.sort(Comparator.comparingInt(voter -> voter.rounds));
-            for (Voter voter : roster.byzantine() ? ready : ready.subList(0, 1)) {
+            for (AskedVoter voter : roster.byzantine() ? ready : ready.subList(0, 1)) {
                 voter.rounds++;
                 voter.asked = nodes.saveSnapshot(voter.node, timeout).thenCompose(index -> list(voter, question));
             }
         }
     }
 
-    private CompletableFuture<Bytes> list(Voter voter, Bytes question) {
+    private CompletableFuture<Bytes> list(AskedVoter voter, Bytes question) {
         return nodes.operation(voter.node, NodeOperations.SNAPSHOTS, question, timeout);
     }
 

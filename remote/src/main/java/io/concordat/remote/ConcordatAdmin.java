@@ -117,13 +117,23 @@ public final class ConcordatAdmin implements AutoCloseable {
         }
     }
 
-    /** For a node, which has its epochs in memory. No file is read or written. */
+    /**
+     * For a node, which has its epochs in memory. No file is read or written.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public static ConcordatAdmin open(ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
         return of(new KnownCluster(first, history, null), identity, timeout);
     }
 
-    /** As above, with the file {@code addresses.toml} of {@code directory}. */
+    /**
+     * As above, with the file {@code addresses.toml} of {@code directory}.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public static ConcordatAdmin open(
             Path directory, ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
@@ -150,13 +160,23 @@ public final class ConcordatAdmin implements AutoCloseable {
         return changes;
     }
 
-    /** Epoch 0. */
+    /**
+     * Epoch 0.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public ClusterFile first() {
         return connected.resources.first();
     }
 
-    /** The epochs that this client has verified so far. */
+    /**
+     * The epochs that this client has verified so far.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public EpochHistory history() {
         return connected.client.history();
@@ -387,7 +407,8 @@ public final class ConcordatAdmin implements AutoCloseable {
     }
 
     /**
-     * Makes every voter write a snapshot of every group, with all commands that were answered before the call. Fails with NO_QUORUM if a voter does not answer or has no leader.
+     * Makes every voter write a snapshot of every group, with all commands that were answered before the call. Fails
+     * with NO_QUORUM if a voter does not answer or has no leader.
      */
     public List<SavedSnapshot> saveSnapshots() {
         return inGroups(GroupOperations::saveSnapshots);

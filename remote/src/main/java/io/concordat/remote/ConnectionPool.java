@@ -10,7 +10,10 @@ import java.util.List;
 /**
  * For tools that visit many groups. The connections share threads and sockets, and the sockets stay open for later
  * ones, so most groups need no handshake. Thread-safe.
+ *
+ * @deprecated unsupported: it is exported only for the other modules of Concordat. Use {@link ConcordatClient}
  */
+@Deprecated
 public final class ConnectionPool implements AutoCloseable {
     private final ClientResources resources;
     private final List<SharedConnections> sockets = new ArrayList<>();
