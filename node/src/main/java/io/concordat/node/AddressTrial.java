@@ -42,7 +42,7 @@ record AddressTrial(ClusterMember now, Settings own) {
                 .findFirst()
                 .orElse(target);
         boolean newHttpPort = own.flag("http.enabled", false) && now.peerPort() != moved.peerPort();
-        for (int port : IntStream.of(moved.peerPort(), moved.clientPort(), moved.peerPort() + HttpPort.AFTER_PEER_PORT)
+        for (int port : IntStream.of(moved.peerPort(), moved.clientPort(), NodeDirectory.httpPort(moved.peerPort()))
                 .limit(newHttpPort ? 3 : 2)
                 .toArray()) {
             try {

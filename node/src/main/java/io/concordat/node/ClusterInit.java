@@ -13,7 +13,6 @@ import io.concordat.files.ClusterFile.NodeEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.EpochsFile;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
@@ -27,7 +26,6 @@ import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +78,7 @@ public record ClusterInit(
         TreeMap<String, String> agreed = settingsOf(ConfigKey.Scope.CLUSTER);
         List<String> services =
                 List.of(agreed.getOrDefault("services", "counter,lock,limiter").split("\\s*,\\s*"));
-        List<GroupEntry> groups = groups(services, agreed.getOrDefault("groups", ""));
+        List<GroupEntry> groups = InitialGroups.of(services, agreed.getOrDefault("groups", ""));
         agreed.keySet().removeAll(List.of("services", "protocol", "groups"));
         InitialLimits.addToCluster(agreed, groups.size(), Settings.of(settingsOf(ConfigKey.Scope.NODE)));
         ConfigurationChecks.ofFrames(FrameLimits.of(ConfigKeys.limits(Settings.of(agreed)), entries.size()), null);
@@ -129,20 +127,6 @@ public record ClusterInit(
         return all;
     }
 
-    static List<GroupEntry> groups(List<String> services, String names) {
-        List<GroupEntry> groups = new ArrayList<>(List.of(new GroupEntry(0, "main", services)));
-        for (String name : names.isEmpty() ? new String[0] : names.split("\\s*,\\s*")) {
-            if (!name.matches("[A-Za-z0-9._-]{1,64}")
-                    || groups.stream().anyMatch(g -> g.name().equals(name))) {
-                throw ConfigRefused.usage(
-                        "'" + name + "' cannot be the name of a further group",
-                        "names of letters, digits, . _ - that differ from each other and from main");
-            }
-            groups.add(new GroupEntry(groups.size(), name, List.of()));
-        }
-        return groups;
-    }
-
     private void writeAll(
             ClusterFile cluster, List<Ed25519Key> keys, List<ClientFile> programs, ClientFile client, ClientFile admin)
             throws IOException {
@@ -162,10 +146,10 @@ public record ClusterInit(
         }
         SecretFile.create(directory.resolve(ClientFile.NAME), client.write());
         SecretFile.create(directory.resolve(ClientFile.ADMIN), admin.write());
-        sync(directory);
+        NewHome.sync(directory);
         // Last, because commands look for it: a half-made directory is no cluster.
         Files.writeString(directory.resolve(ClusterFile.NAME), facts);
-        sync(directory.resolve(ClusterFile.NAME));
+        NewHome.sync(directory.resolve(ClusterFile.NAME));
     }
 
     /**
@@ -187,42 +171,7 @@ public record ClusterInit(
                     "epoch " + history.epoch() + " has no node " + member.node() + " with this key",
                     "a member that the cluster has added");
         }
-        writeMember(directory, first, history, member);
-    }
-
-    /** As {@link #join}, also for a founder. Its key must never have run, because its data counts as new. */
-    static void writeMember(Path directory, ClusterFile first, EpochHistory history, NewMember member)
-            throws IOException {
-        ConfigKeys.check(member.own().values(), ConfigKey.Scope.NODE, NodeFile.NAME);
-        Path key = directory.resolve(NodeFile.KEY_FILE);
-        boolean begun = Files.exists(key) && Files.size(key) > 0;
-        if (Files.exists(directory.resolve(NodeFile.NAME))
-                || (begun && !Ed25519Key.read(key).seed().equals(member.key().seed()))) {
-            throw ConfigRefused.usage(
-                    directory + " is the directory of a node already; nothing was touched", "a new or empty directory");
-        }
-        DurableFiles.createDirectories(directory);
-        if (!begun) {
-            Files.deleteIfExists(key);
-            member.key().write(key);
-        }
-        Path client = directory.resolve(ClientFile.NAME);
-        if (member.client() != null && (Files.notExists(client) || Files.size(client) == 0)) {
-            Files.deleteIfExists(client);
-            SecretFile.create(client, member.client().write());
-        }
-        Files.writeString(directory.resolve(ClusterFile.NAME), first.write());
-        EpochsFile.write(directory, history);
-        Path data = directory.resolve(NodeFile.DATA);
-        if (!DataDirectory.isFresh(data, first.id(), member.node())) {
-            DataDirectory.create(data, first.id(), member.node());
-        }
-        sync(directory);
-        Path partial = directory.resolve(NodeFile.NAME + ".part");
-        Files.writeString(partial, new NodeFile(member.node(), member.own()).write());
-        DurableFiles.sync(partial);
-        Files.move(partial, directory.resolve(NodeFile.NAME), StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(directory);
+        NewHome.write(directory, first, history, member);
     }
 
     /** Throws {@link ConfigRefused} unless {@code directory} is new, empty, or holds empty volumes for nodes. */
@@ -298,12 +247,5 @@ public record ClusterInit(
             }
         }
         return found;
-    }
-
-    /** Without this a power cut soon after init may take files from a cluster that has begun to run. */
-    static void sync(Path path) throws IOException {
-        for (Path one : Volume.walk(path.toRealPath())) {
-            DurableFiles.sync(one);
-        }
     }
 }

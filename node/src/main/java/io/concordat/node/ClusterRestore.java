@@ -205,7 +205,7 @@ public final class ClusterRestore {
 
     /** No node starts without {@code node.toml}, and no command without {@code cluster.toml}. So they come last. */
     private static void publish(Path directory, ClusterFile cluster, Settings own) throws IOException {
-        ClusterInit.sync(directory);
+        NewHome.sync(directory);
         for (ClusterMember member : cluster.roster().members()) {
             String title = member.name().isEmpty() ? "" : "# The member " + member.name() + ".\n";
             DurableFiles.replace(

@@ -161,7 +161,7 @@ final class FormingDirectory implements AutoCloseable {
             Files.write(home.resolve(JOINING), new byte[0]);
         }
         NewMember member = new NewMember(node, key, new ClientFile(programKey(), false), own);
-        ClusterInit.writeMember(home, cluster.first(), cluster.history(), member);
+        NewHome.write(home, cluster.first(), cluster.history(), member);
         Files.deleteIfExists(home.resolve(KEY));
         DurableFiles.sync(home);
     }

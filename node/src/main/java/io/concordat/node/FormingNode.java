@@ -22,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ final class FormingNode implements Node, StartingNode {
 
     private final FormingProgress progress;
     private final Duration timeout;
-    private final CompletableFuture<RunningNode> running = new CompletableFuture<>();
+    private final CompletableFuture<HostedNode> running = new CompletableFuture<>();
     private final OwnedThreads threads = new OwnedThreads();
     private volatile @Nullable StartRefused failure;
 
@@ -44,23 +43,28 @@ final class FormingNode implements Node, StartingNode {
         this.timeout = timeout;
     }
 
-    static FormingNode start(MemberStart member, Forming forming, Consumer<String> failed) {
+    /** Starts the node in the directory that has been formed. */
+    interface Start {
+        HostedNode start() throws StartRefused;
+    }
+
+    static FormingNode start(MemberStart member, Forming forming, Start formed, Consumer<String> failed) {
         FormingNode node = new FormingNode(
                 forming.progress(), ConfigKeys.duration(Settings.of(member.own()), FormSettings.TIMEOUT));
         node.threads
-                .create("concordat-forming", () -> node.run(member, forming, failed))
+                .create("concordat-forming", () -> node.run(formed, forming, failed))
                 .start();
         return node;
     }
 
-    private void run(MemberStart member, Forming forming, Consumer<String> failed) {
+    private void run(Start formed, Forming forming, Consumer<String> failed) {
         try {
             boolean stored;
             try (forming) {
                 stored = forming.run();
             }
             if (stored && !progress.isStopped()) {
-                running.complete(withQuorum(member.start(failed, UnaryOperator.identity())));
+                running.complete(withQuorum(formed.start()));
             }
         } catch (IOException | StartRefused | ConfigRefused e) {
             fail(HostedNode.refused(e), failed);
@@ -72,9 +76,9 @@ final class FormingNode implements Node, StartingNode {
     }
 
     /** The other founders start after the first one. That time must not count against the program's first command. */
-    private RunningNode withQuorum(RunningNode node) {
+    private HostedNode withQuorum(HostedNode node) {
         long deadline = System.nanoTime() + OTHERS_START.toNanos();
-        while (!node.ready() && !node.failed() && !progress.isStopped() && deadline - System.nanoTime() > 0) {
+        while (!node.ready() && !node.host.failed() && !progress.isStopped() && deadline - System.nanoTime() > 0) {
             progress.pause(Duration.ofMillis(20));
         }
         return node;
@@ -87,11 +91,11 @@ final class FormingNode implements Node, StartingNode {
 
     /** Completes exceptionally if the node fails or is closed before it runs. */
     @Override
-    public CompletableFuture<RunningNode> running() {
+    public CompletableFuture<HostedNode> running() {
         return running;
     }
 
-    private RunningNode await() {
+    private HostedNode await() {
         try {
             return running.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -171,6 +175,6 @@ final class FormingNode implements Node, StartingNode {
         if (!runs() && !threads.ownsCurrentThread()) {
             threads.awaitEnd(CLOSING);
         }
-        CompletableFuture<?> unused = running.thenAccept(RunningNode::close);
+        CompletableFuture<?> unused = running.thenAccept(HostedNode::close);
     }
 }

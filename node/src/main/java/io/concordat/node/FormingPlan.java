@@ -136,7 +136,7 @@ record FormingPlan(
         Protocols.checkSettings(PROTOCOL, Settings.of(settings));
         List<String> services =
                 List.of(ConfigKeys.text(Settings.of(agreed), "services").split("\\s*,\\s*"));
-        List<GroupEntry> groups = ClusterInit.groups(services, agreed.getOrDefault("groups", String.join(",", hosted)));
+        List<GroupEntry> groups = InitialGroups.of(services, agreed.getOrDefault("groups", String.join(",", hosted)));
         SortedMap<String, String> all = new TreeMap<>(stored().values());
         all.putAll(own);
         InitialLimits.addToCluster(settings, groups.size(), Settings.of(all));

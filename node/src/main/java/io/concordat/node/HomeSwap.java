@@ -87,7 +87,7 @@ final class HomeSwap {
         StringBuilder text = new StringBuilder(TITLE + "\n" + oldCluster.toHex() + "\n" + result.floor() + "\n");
         result.indexes().forEach((group, index) -> text.append(index + " " + group + "\n"));
         DurableFiles.write(fresh.resolve(RECORD), text.toString());
-        ClusterInit.sync(fresh);
+        NewHome.sync(fresh);
         rename(WRITING, WHOLE);
     }
 

@@ -6,6 +6,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.ConfigKeys;
+import io.concordat.files.NodeFile;
 import io.concordat.node.HttpExchange.Answer;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.micrometer.core.instrument.Gauge;
@@ -27,17 +28,16 @@ import org.jspecify.annotations.Nullable;
  * /status}; and the {@link StatusPage}.
  */
 final class HttpPort implements AutoCloseable {
-    static final int AFTER_PEER_PORT = 2;
-
     private final StatusPage statusPage;
     private final HttpListener server;
     private final PrometheusExport prometheus = PrometheusExport.create();
     private final MeterRegistry registry = prometheus.registry();
     private final JvmGcMetrics garbage = new JvmGcMetrics();
 
-    private HttpPort(InetSocketAddress address, RunningNode node, Settings settings) throws IOException {
-        long reserve = ConfigKeys.bytes(settings, "disk.reserve");
-        this.statusPage = new StatusPage(node, () -> DiskSpace.of(node.data(), reserve));
+    private HttpPort(InetSocketAddress address, HostedNode node, NodeDirectory directory) throws IOException {
+        long reserve = ConfigKeys.bytes(directory.own().settings(), "disk.reserve");
+        this.statusPage =
+                new StatusPage(node, () -> DiskSpace.of(directory.home().resolve(NodeFile.DATA), reserve));
         this.server = new HttpListener(address, path -> page(path, node));
         statusPage.start();
         diskGauge(
@@ -52,7 +52,7 @@ final class HttpPort implements AutoCloseable {
         garbage.bindTo(registry);
     }
 
-    private void diskGauge(String name, String help, RunningNode node, ToDoubleFunction<DiskSpace> value) {
+    private void diskGauge(String name, String help, HostedNode node, ToDoubleFunction<DiskSpace> value) {
         Gauge.builder("concordat.disk." + name + ".bytes", statusPage, page -> value.applyAsDouble(page.disk()))
                 .description(help)
                 .tag("node", Integer.toString(node.id()))
@@ -60,15 +60,16 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** Null unless {@code http.enabled} is set. Throws {@link StartRefused} when the port is taken. */
-    static @Nullable HttpPort open(RunningNode node, Settings settings) throws StartRefused {
+    static @Nullable HttpPort open(HostedNode node, NodeDirectory directory, int peerPort) throws StartRefused {
+        Settings settings = directory.own().settings();
         if (!settings.flag("http.enabled", false)) {
             return null;
         }
 
         String host = ConfigKeys.text(settings, "http.listen");
-        int port = node.entry().peerPort() + AFTER_PEER_PORT;
+        int port = NodeDirectory.httpPort(peerPort);
         try {
-            return new HttpPort(new InetSocketAddress(host, port), node, settings);
+            return new HttpPort(new InetSocketAddress(host, port), node, directory);
         } catch (IOException e) {
             throw new StartRefused(
                     ErrorCode.USAGE,
@@ -79,7 +80,7 @@ final class HttpPort implements AutoCloseable {
         }
     }
 
-    private Answer page(String path, RunningNode node) {
+    private Answer page(String path, HostedNode node) {
         return switch (path) {
             case "/metrics" ->
                 new Answer(
@@ -87,7 +88,7 @@ final class HttpPort implements AutoCloseable {
                         "text/plain; version=0.0.4; charset=utf-8",
                         prometheus.text().get());
             case "/livez" ->
-                node.failed() ? Answer.text(503, "the node has failed, see its log") : Answer.text(200, "ok");
+                node.host.failed() ? Answer.text(503, "the node has failed, see its log") : Answer.text(200, "ok");
             case "/readyz" -> ready(node);
             case "/status" -> new Answer(200, "application/json", status(node) + "\n");
             default ->
@@ -97,13 +98,13 @@ final class HttpPort implements AutoCloseable {
         };
     }
 
-    private static Answer ready(RunningNode node) {
+    private static Answer ready(HostedNode node) {
         List<String> waiting =
                 node.conditions().stream().map(Condition::toString).toList();
         return waiting.isEmpty() ? Answer.text(200, "ready") : Answer.text(503, String.join("\n", waiting));
     }
 
-    private static String status(RunningNode node) {
+    private static String status(HostedNode node) {
         List<Map<String, Object>> groups = new ArrayList<>();
         for (StatusReply status : node.metrics().values()) {
             Map<String, Object> group = Json.object("group", status.getGroup(), "protocol", status.getProtocol());
@@ -117,7 +118,7 @@ final class HttpPort implements AutoCloseable {
             group.put("conditions", status.getConditionsMap());
             groups.add(group);
         }
-        return Json.of(Json.object("node", node.entry().node(), "groups", groups));
+        return Json.of(Json.object("node", node.id(), "groups", groups));
     }
 
     @Override

@@ -120,6 +120,6 @@ public final class Invitations {
      */
     public static ClusterMember join(JoinToken token, Path directory, Map<String, String> settings, Duration timeout)
             throws IOException {
-        return new JoinAttempt(token, directory, timeout).run(settings);
+        return new JoinAttempt(token.contents, directory, timeout).run(settings);
     }
 }

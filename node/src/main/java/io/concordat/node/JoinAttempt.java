@@ -44,16 +44,16 @@ final class JoinAttempt {
 
     private static final Duration POLL = Duration.ofMillis(400);
 
-    private final JoinToken token;
+    private final TokenContents token;
     private final Path directory;
     private final Duration timeout;
     private final int node;
 
-    JoinAttempt(JoinToken token, Path directory, Duration timeout) {
+    JoinAttempt(TokenContents token, Path directory, Duration timeout) {
         this.token = token;
         this.directory = directory;
         this.timeout = timeout;
-        this.node = token.invitation.node();
+        this.node = token.invitation().node();
     }
 
     ClusterMember run(Map<String, String> settings) throws IOException {
@@ -73,7 +73,7 @@ final class JoinAttempt {
                 throw e;
             }
             if (Files.notExists(directory.resolve(NodeFile.NAME)) || !resumed) {
-                ClusterInit.join(directory, token.first, history, member);
+                ClusterInit.join(directory, token.first(), history, member);
             }
             Files.deleteIfExists(directory.resolve(BEGUN));
             return history.roster().member(node).orElseThrow();
@@ -95,7 +95,7 @@ final class JoinAttempt {
     /** Returns whether an earlier attempt for this node has begun here. */
     private boolean begin() throws IOException {
         Path mark = directory.resolve(BEGUN);
-        String whose = token.cluster().toHex() + " " + node + "\n";
+        String whose = token.first().id().toHex() + " " + node + "\n";
         if (Files.isRegularFile(mark)) {
             if (Files.size(mark) == 0 && Files.notExists(directory.resolve(NodeFile.NAME))) {
                 Files.writeString(mark, whose);
@@ -175,7 +175,7 @@ final class JoinAttempt {
     /** The change revokes the key of the token. So only the new client key can see its result. */
     private EpochHistory enrol(NewMember member) {
         AtomicBoolean proposed = new AtomicBoolean();
-        try (ConcordatAdmin invited = connect(new ClientFile(token.key, false))) {
+        try (ConcordatAdmin invited = connect(new ClientFile(token.key(), false))) {
             CompletableFuture<Configuration> change = invited.changes()
                     .change(
                             next -> {
@@ -202,11 +202,11 @@ final class JoinAttempt {
         if (isEnrolled(next, member)) {
             return next;
         }
-        if (Invitation.of(next, token.key.publicKey()).isEmpty()) {
+        if (Invitation.of(next, token.key().publicKey()).isEmpty()) {
             throw new ClientException(ErrorCode.WRONG_IDENTITY, "the key of the token is not enrolled");
         }
-        return token.invitation.joined(
-                next, member.key().publicKey(), client(member).key().publicKey());
+        return token.invitation()
+                .joined(next, member.key().publicKey(), client(member).key().publicKey());
     }
 
     private ClientException failure(CompletableFuture<Configuration> change) {
@@ -253,6 +253,6 @@ final class JoinAttempt {
     }
 
     private ConcordatAdmin connect(ClientFile identity) {
-        return ConcordatAdmin.open(directory, token.first, token.history, identity, timeout);
+        return ConcordatAdmin.open(directory, token.first(), token.history(), identity, timeout);
     }
 }

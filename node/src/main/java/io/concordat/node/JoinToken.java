@@ -21,7 +21,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.Objects;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -36,10 +35,7 @@ public final class JoinToken {
 
     private static final String PREFIX = "concordat1_";
 
-    final ClusterFile first;
-    final EpochHistory history;
-    final Ed25519Key key;
-    final Invitation invitation;
+    final TokenContents contents;
 
     /** The newest epoch of {@code history} enrols {@code key} for joining. */
     JoinToken(ClusterFile first, EpochHistory history, Ed25519Key key) {
@@ -47,13 +43,11 @@ public final class JoinToken {
         if (configuration == null) {
             throw new IllegalArgumentException("it has no configuration");
         }
-        this.first = first;
-        this.history = history;
-        this.key = key;
-        this.invitation = Invitation.of(configuration, key.publicKey())
+        Invitation invitation = Invitation.of(configuration, key.publicKey())
                 .filter(found -> !found.hasJoined()
                         && history.roster().member(found.node()).isPresent())
                 .orElseThrow(() -> new IllegalArgumentException("its key invites no member"));
+        this.contents = new TokenContents(first, history, key, invitation);
     }
 
     /** White space is ignored. Throws {@link ConfigRefused}, which never repeats the text. */
@@ -95,9 +89,9 @@ public final class JoinToken {
     /** One word of letters, digits, - and _. */
     public String text() {
         Bytes content = new ByteWriter(8_192)
-                .sized(Bytes.utf8(first.write()))
-                .sized(Bytes.utf8(key.pem()))
-                .raw(history.whole().encode())
+                .sized(Bytes.utf8(contents.first().write()))
+                .sized(Bytes.utf8(contents.key().pem()))
+                .raw(contents.history().whole().encode())
                 .toBytes();
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (OutputStream out = new DeflaterOutputStream(packed)) {
@@ -112,32 +106,32 @@ public final class JoinToken {
 
     /** The id of the cluster. */
     public Bytes cluster() {
-        return first.id();
+        return contents.first().id();
     }
 
     /** The learner, with its number and its address. No machine has its key. */
     public ClusterMember member() {
-        return history.roster().member(invitation.node()).orElseThrow();
+        return contents.history().roster().member(contents.invitation().node()).orElseThrow();
     }
 
     /** The configuration that has added the learner. */
     public Configuration configuration() {
-        return Objects.requireNonNull(history.configuration());
+        return contents.configuration();
     }
 
     /** By the clocks of the members. */
     public Instant expires() {
-        return Instant.ofEpochSecond(invitation.expires());
+        return contents.expires();
     }
 
     /** Whether the node makes itself a voter when it has caught up. */
     public boolean promotes() {
-        return invitation.promotes();
+        return contents.invitation().promotes();
     }
 
     /** Without the secret. */
     @Override
     public String toString() {
-        return "a token for node " + invitation.node() + ", until " + expires();
+        return "a token for node " + contents.invitation().node() + ", until " + expires();
     }
 }

@@ -67,7 +67,7 @@ final class LocalMember extends HostedNode {
                     runtime,
                     Collections::emptySortedMap,
                     failure::complete);
-            Configuration first = NodeEpochs.first(
+            Configuration first = FirstConfiguration.of(
                     local.first(), own.machines(), own.disk(), site.known().epoch() > 0);
             epochs = new LocalEpochs(parts, first, site, local.network());
             epochs.begin();

@@ -34,11 +34,12 @@ public final class MemberProvider implements NodeProvider {
             MemberStart member = MemberStart.of(home, settings, machines);
             Forming forming = member.forming();
             if (forming != null) {
-                return FormingNode.start(member, forming, later);
+                return FormingNode.start(
+                        member, forming, () -> RunningNode.start(member, later, UnaryOperator.identity()), later);
             }
             NodeFile.read(home); // names the mistake in a path better than the next line
             ClientFile.read(home.resolve(ClientFile.NAME)); // a program that could not use its node does not start
-            return member.start(later, UnaryOperator.identity());
+            return RunningNode.start(member, later, UnaryOperator.identity());
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);
         }

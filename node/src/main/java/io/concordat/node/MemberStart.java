@@ -2,7 +2,6 @@ package io.concordat.node;
 
 import io.concordat.api.StateMachine;
 import io.concordat.change.ClusterMember;
-import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
@@ -16,9 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +41,7 @@ record MemberStart(
         return new MemberStart(home, plan, plan == null ? all : plan.own(), new TreeMap<>(machines));
     }
 
-    /** Null if the node can {@link #start} now. */
+    /** Null if the node can start now. */
     @Nullable
     Forming forming() throws StartRefused {
         try {
@@ -54,14 +51,15 @@ record MemberStart(
         }
     }
 
-    RunningNode start(Consumer<String> failed, UnaryOperator<HostSetup> customizer) throws StartRefused {
+    /** {@code node.toml} with the overrides, once the directory is known to belong to the plan. */
+    NodeFile checkedFile() throws StartRefused {
         NodeFile file = NodeFile.read(home).with(own);
         if (plan != null) {
             NodeDirectory directory = NodeDirectory.read(home, file);
             plan.requireOwn(directory);
             warnOfIgnored(plan, directory);
         }
-        return RunningNode.start(file, home, machines, failed, customizer);
+        return file;
     }
 
     private static void warnOfIgnored(FormingPlan plan, NodeDirectory directory) {

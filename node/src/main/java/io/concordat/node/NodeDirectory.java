@@ -38,6 +38,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The files of a node with ports, and the disk and the transport that they describe. */
 record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
@@ -46,7 +47,7 @@ record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         HomeSwap.requireFinished(home);
         ClusterFile file = ClusterFile.read(home.resolve(ClusterFile.NAME));
         EpochFiles epochs = EpochFiles.read(home, file);
-        if (NodeEpochs.lastOf(own.node(), epochs.known()) == null) {
+        if (lastOf(own.node(), epochs.known()) == null) {
             throw ConfigRefused.usage(
                     "there is no node " + own.node() + " in " + ClusterFile.NAME,
                     "one of "
@@ -59,14 +60,14 @@ record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
     }
 
     ClusterMember self(EpochHistory history) {
-        return epochs.located(Objects.requireNonNull(NodeEpochs.lastOf(own.node(), history)), history);
+        return epochs.located(Objects.requireNonNull(lastOf(own.node(), history)), history);
     }
 
     /** Refuses what can be refused before anything is written, and returns the keys of the node. */
     NodeKeys check(MachineCatalog machines) throws StartRefused, IOException {
         EpochHistory known = epochs.known();
         Configuration newest = known.configuration();
-        newest = newest == null ? NodeEpochs.first(epochs.first(), machines, null, false) : newest;
+        newest = newest == null ? FirstConfiguration.of(epochs.first(), machines, null, false) : newest;
         ConfigurationChecks.ofStart(newest);
         HeapBudget.check(newest.settings(), newest.groups().size(), own.heapBytes());
         for (GroupDefinition group : newest.groups()) {
@@ -160,5 +161,21 @@ record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
             versions.add(group.name() + " " + MachineSource.version(group.name(), selected));
         }
         return ClusterFile.shown(String.join(", ", versions), 64);
+    }
+
+    /** {@code node} in the newest epoch in which it is a member; null if there is none. */
+    static @Nullable ClusterMember lastOf(int node, EpochHistory history) {
+        for (long epoch = history.epoch(); epoch >= 0; epoch--) {
+            ClusterMember member = history.roster(epoch).member(node).orElse(null);
+            if (member != null) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** The HTTP port of a node follows from its port for peers. */
+    static int httpPort(int peerPort) {
+        return peerPort + 2;
     }
 }

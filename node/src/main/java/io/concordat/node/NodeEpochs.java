@@ -18,13 +18,8 @@ import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
-import io.concordat.engine.disk.Disk;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.epoch.EpochHost;
-import io.concordat.engine.internal.log.ExecutedVersion;
 import io.concordat.error.StartRefused;
-import io.concordat.files.ClusterFile;
-import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
@@ -68,33 +63,6 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
         this.known = known;
         this.facts = new ProcessFacts(tls, parts, () -> spareHeap);
         this.firstFeed = new ChangeFeed(ConfigKeys.bytes(parts.own(), "changes.kept-bytes"));
-    }
-
-    /**
-     * Epoch 0 with the versions that have executed the logs of {@code disk}; without one, with the oldest.
-     *
-     * @param mayHaveEnded whether the node has stored a change or heard of one
-     */
-    static Configuration first(ClusterFile file, MachineCatalog machines, @Nullable Disk disk, boolean mayHaveEnded)
-            throws StorageException {
-        List<GroupDefinition> groups = new ArrayList<>();
-        for (GroupEntry group : file.groups()) {
-            String executed = disk == null ? null : ExecutedVersion.of(disk, group.id());
-            groups.add(machines.inFirstEpoch(group, file.settings(), executed, mayHaveEnded));
-        }
-        return Configuration.first(
-                file.roster(), file.enrolled(), groups, ConfigKeys.explicit(file.settings()), file.revision());
-    }
-
-    /** {@code node} in the newest epoch in which it is a member; null if there is none. */
-    static @Nullable ClusterMember lastOf(int node, EpochHistory history) {
-        for (long epoch = history.epoch(); epoch >= 0; epoch--) {
-            ClusterMember member = history.roster(epoch).member(node).orElse(null);
-            if (member != null) {
-                return member;
-            }
-        }
-        return null;
     }
 
     /** The machines of a group as the engine gets them. */
@@ -204,7 +172,7 @@ abstract class NodeEpochs implements EpochHost, AutoCloseable {
         if (self != null && (configuration.epoch() >= history.epoch() || signer(self.key()) != null)) {
             return parts.keys().of(self, configuration.epoch());
         }
-        return parts.keys().of(Objects.requireNonNull(lastOf(parts.self(), history)), history.epoch());
+        return parts.keys().of(Objects.requireNonNull(NodeDirectory.lastOf(parts.self(), history)), history.epoch());
     }
 
     @Override

@@ -88,7 +88,7 @@ public final class NodeMain {
         if (forming != null) {
             form(forming);
         }
-        serve(home, member.start(NodeMain::die, customizer));
+        serve(home, RunningNode.start(member, NodeMain::die, customizer));
     }
 
     private static void form(Forming forming) throws StartRefused {
@@ -142,7 +142,7 @@ public final class NodeMain {
         }
         if (!statusChosen) {
             // After SIGTERM the JVM would exit with 143; a clean stop is a success.
-            Runtime.getRuntime().halt(node.failed() ? FAILED : 0);
+            Runtime.getRuntime().halt(node.host.failed() ? FAILED : 0);
         }
         stopped.countDown();
     }

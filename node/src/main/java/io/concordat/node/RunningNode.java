@@ -114,6 +114,11 @@ public final class RunningNode extends HostedNode {
         }
     }
 
+    static RunningNode start(MemberStart member, Consumer<String> failed, UnaryOperator<HostSetup> customizer)
+            throws StartRefused {
+        return start(member.checkedFile(), member.home(), member.machines(), failed, customizer);
+    }
+
     private static RunningNode start(
             NodeDirectory directory,
             SortedMap<String, Supplier<StateMachine>> machines,
@@ -137,7 +142,7 @@ public final class RunningNode extends HostedNode {
         try {
             DataDirectory data = directory.lock();
             disk = directory.openDisk(data);
-            Configuration first = NodeEpochs.first(directory.epochs().first(), catalog, disk, data.changing());
+            Configuration first = FirstConfiguration.of(directory.epochs().first(), catalog, disk, data.changing());
             transport = directory.transport(first, catalog, keys, data.migrated());
             transport.bind();
             NodeParts parts = new NodeParts(
@@ -179,7 +184,7 @@ public final class RunningNode extends HostedNode {
         epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
             logNames();
-            http = HttpPort.open(this, directory.own().settings());
+            http = HttpPort.open(this, directory, entry().peerPort());
             followFronts();
             promotion = SelfPromotion.start(
                     id(), directory.home(), directory.epochs().file(), epochs.known());
@@ -256,7 +261,7 @@ public final class RunningNode extends HostedNode {
         epochs.fronts.stopAll();
         NodeShutdown.closeEach(http);
         http = null;
-        http = HttpPort.open(this, directory.own().settings());
+        http = HttpPort.open(this, directory, entry().peerPort());
     }
 
     /**
@@ -348,14 +353,6 @@ public final class RunningNode extends HostedNode {
             LockSupport.parkNanos(LEARNING_NANOS);
         }
         return epochs.known().roster().member(id()).isEmpty();
-    }
-
-    Path data() {
-        return directory.home().resolve(NodeFile.DATA);
-    }
-
-    boolean failed() {
-        return host.failed();
     }
 
     /** The node is a client of its cluster: it finds the leader wherever that is. */

@@ -130,7 +130,8 @@ final class SingleMember {
             if (!local.changes()) {
                 known = ReleasedSingleMember.history(
                         cluster,
-                        NodeEpochs.first(local.first(), machines, disk, false).next(),
+                        FirstConfiguration.of(local.first(), machines, disk, false)
+                                .next(),
                         0);
             }
         } catch (IOException | RuntimeException | Error e) {

@@ -38,7 +38,7 @@ record Survivor(NodeDirectory directory, Disk disk, MachineCatalog catalog) impl
 
     @Override
     public Configuration first() throws StorageException {
-        return NodeEpochs.first(directory.epochs().first(), catalog, disk, true);
+        return FirstConfiguration.of(directory.epochs().first(), catalog, disk, true);
     }
 
     @Override

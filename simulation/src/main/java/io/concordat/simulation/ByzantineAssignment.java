@@ -8,7 +8,6 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.ByzantineBehaviour.ColludingClient;
 import io.concordat.simulation.ByzantineBehaviour.Scope;
-import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.byzantine.ByzantineKind;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ final class ByzantineAssignment {
     /** Those that also forge handovers. */
     private final TreeMap<Integer, ByzantineBehaviour> forgers = new TreeMap<>();
 
-    private final ByzantineTally tally = new ByzantineTally();
+    private final ByzantineCounts tally = new ByzantineCounts();
     private final RandomSource random;
     private final SimulationPlan plan;
     private final long seed;
@@ -64,7 +63,7 @@ final class ByzantineAssignment {
     private void assign(int node) {
         ByzantineBehaviour behaviour = plan.behaviours.get(random.below(plan.behaviours.size()));
         behaviours.put(node, behaviour.begin(scope(node)));
-        tally.count(behaviour.name(), Counts.ZERO);
+        tally.count(behaviour.name(), ByzantineCounts.ZERO);
         // A seed has few handovers, so as one choice among thirty the forger would meet hardly any.
         plan.behaviours.stream()
                 .filter(other -> other.name().equals(ByzantineKind.FORGED_HANDOVER.word()))
@@ -98,7 +97,7 @@ final class ByzantineAssignment {
     }
 
     /** To be read once, at the end. */
-    ByzantineTally tally() {
+    ByzantineCounts tally() {
         behaviours.values().forEach(behaviour -> tally.changed(behaviour.changedFields()));
         return tally;
     }
@@ -131,7 +130,7 @@ final class ByzantineAssignment {
                 ? setup
                 : behaviour.apply(
                         setup,
-                        () -> tally.count(behaviour.name(), Counts.DEVIATED),
+                        () -> tally.count(behaviour.name(), ByzantineCounts.DEVIATED),
                         new ColludingClient(plan.signatures.signer(colludingClient()), this::command));
     }
 
@@ -154,6 +153,6 @@ final class ByzantineAssignment {
 
     /** A correct replica has executed a batch. */
     void executed() {
-        behaviours.keySet().forEach(node -> count(node, Counts.EXECUTED));
+        behaviours.keySet().forEach(node -> count(node, ByzantineCounts.EXECUTED));
     }
 }

@@ -2,7 +2,6 @@ package io.concordat.simulation;
 
 import io.concordat.change.Roster;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.SimulationResult.InjectedFault;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ final class FaultContext {
 
     final SimulatedCluster cluster;
     final FaultRandom random;
-    final FaultTally tally;
+    final FaultCounts tally;
     private final List<InjectedFault> list = new ArrayList<>();
     private int faults;
     /** Of the fault that runs now, else 0. */

@@ -3,7 +3,6 @@ package io.concordat.simulation;
 import io.concordat.change.GroupDefinition;
 import io.concordat.client.Administration;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.SimulationResult.InjectedFault;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
@@ -60,7 +59,7 @@ final class FaultInjector {
         differing = changes == null ? null : new DifferingMembers(context, changes);
     }
 
-    FaultTally tally() {
+    FaultCounts tally() {
         return context.tally;
     }
 

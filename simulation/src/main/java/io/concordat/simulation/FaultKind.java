@@ -1,7 +1,6 @@
 package io.concordat.simulation;
 
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -77,20 +76,13 @@ public enum FaultKind {
         return word;
     }
 
-    /** In the order of this enum, so that a set of kinds always draws the same faults. */
-    static Set<FaultKind> copyOf(Collection<FaultKind> kinds) {
-        EnumSet<FaultKind> copy = EnumSet.noneOf(FaultKind.class);
-        copy.addAll(kinds);
-        return Collections.unmodifiableSet(copy);
-    }
-
     /** {@code all}, {@code none}, or names with commas between them. Throws {@link IllegalArgumentException}. */
     public static Set<FaultKind> parse(String text) {
         return switch (text) {
             case "all" -> ALL;
             case "none" -> Set.of();
             default ->
-                copyOf(Arrays.stream(text.split(",", -1))
+                FaultSelection.inOrder(Arrays.stream(text.split(",", -1))
                         .map(name -> named(name.strip()))
                         .toList());
         };

@@ -1,6 +1,8 @@
 package io.concordat.simulation;
 
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -36,8 +38,7 @@ record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boolean na
             named.addAll(someChanges);
         }
         boolean implied = named.isEmpty() && words.contains("all");
-        return new FaultSelection(
-                FaultKind.copyOf(faults), implied ? EnumSet.allOf(ChangeKind.class) : named, !named.isEmpty());
+        return new FaultSelection(inOrder(faults), implied ? EnumSet.allOf(ChangeKind.class) : named, !named.isEmpty());
     }
 
     private static String names() {
@@ -47,5 +48,12 @@ record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boolean na
                         Arrays.stream(ChangeKind.values()).map(ChangeKind::word))
                 .flatMap(words -> words)
                 .collect(Collectors.joining(", "));
+    }
+
+    /** In the order of the enum, so that a set of kinds always draws the same faults. */
+    static Set<FaultKind> inOrder(Collection<FaultKind> kinds) {
+        EnumSet<FaultKind> copy = EnumSet.noneOf(FaultKind.class);
+        copy.addAll(kinds);
+        return Collections.unmodifiableSet(copy);
     }
 }

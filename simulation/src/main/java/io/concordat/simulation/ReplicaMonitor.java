@@ -22,7 +22,6 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
-import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
@@ -271,7 +270,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
             } else if (effect instanceof Effect.ReportByzantine evidence) {
                 keepsEvidence(evidence);
             } else if (effect instanceof Effect.Dropped dropped && correct()) {
-                byzantine.count(dropped.member(), Counts.REFUSED);
+                byzantine.count(dropped.member(), ByzantineCounts.REFUSED);
             }
         }
         boolean rollbackDetected = event instanceof Event.RollbackSuspected;
@@ -313,7 +312,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         role = change.role();
         if (change.term() > term && correct()) {
             replication().viewReached(change.term());
-            byzantine.count(leader, Counts.DEPOSED);
+            byzantine.count(leader, ByzantineCounts.DEPOSED);
         }
         leader = change.leader();
         term = change.term();
@@ -326,7 +325,7 @@ final class ReplicaMonitor implements DiskImage.Listener {
         if (!byzantine.contains(evidence.member())) {
             replication().evidence(node, evidence.member(), evidence.reason());
         } else if (correct()) {
-            byzantine.count(evidence.member(), Counts.CONTRADICTION);
+            byzantine.count(evidence.member(), ByzantineCounts.CONTRADICTION);
         }
     }
 

@@ -17,8 +17,6 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
-import io.concordat.simulation.SimulationReport.ByzantineTally.Counts;
-import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.invariants.DiskImage;
@@ -365,7 +363,7 @@ final class SimulatedNode {
                     .map(ReplicaMonitor::handoverStep)
                     .filter(Objects::nonNull)
                     .distinct()
-                    .forEach(step -> world.tally.countInHandovers(FaultTally.crashIn(step, power), 1));
+                    .forEach(step -> world.tally.countInHandovers(FaultCounts.crashIn(step, power), 1));
         }
         incarnation.end();
         monitors.forEach(ReplicaMonitor::ended);
@@ -396,7 +394,7 @@ final class SimulatedNode {
         @Override
         public void refused(int member, String why) {
             if (!byzantine) {
-                world.byzantine.count(member, Counts.REFUSED);
+                world.byzantine.count(member, ByzantineCounts.REFUSED);
             }
         }
 

@@ -16,7 +16,6 @@ import io.concordat.services.ServiceCatalog.CounterProvider;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.Services;
-import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.invariants.CertificateInvariants;
 import io.concordat.simulation.internal.invariants.Checks;
 import io.concordat.simulation.internal.invariants.EpochInvariants;
@@ -57,7 +56,7 @@ abstract class SimulatedWorld implements VirtualTime.Observer {
     final Invariants invariants;
 
     final SimulatedNetwork network;
-    final FaultTally tally = new FaultTally();
+    final FaultCounts tally = new FaultCounts();
     final GroupContext context;
     /** Of epoch 0: those of the plan, and what the seed chose. */
     final Settings settings;

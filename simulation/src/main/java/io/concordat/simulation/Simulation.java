@@ -127,9 +127,9 @@ public final class Simulation {
     public List<String> missingInHandovers(SimulationReport report) {
         List<String> expected = new ArrayList<>();
         if (!plan.possibleChanges().isEmpty()) {
-            expected.add(FaultTally.VOID_ENTRIES);
+            expected.add(FaultCounts.VOID_ENTRIES);
             for (boolean power : HandoverCrashes.selected(plan)) {
-                Arrays.stream(HandoverStep.values()).forEach(step -> expected.add(FaultTally.crashIn(step, power)));
+                Arrays.stream(HandoverStep.values()).forEach(step -> expected.add(FaultCounts.crashIn(step, power)));
             }
         }
         expected.removeAll(report.faults().handovers().keySet());

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,8 +39,8 @@ public final class SimulationReport {
         invariantChecks += result.invariantChecks();
         // A sum, because seeds end in any order.
         traceHash += SeededRandom.mix(result.seed() ^ result.traceHash());
-        faults.add(result.faults());
-        byzantine.add(result.byzantine());
+        faults.counts.add(result.faults().counts);
+        byzantine.counts.add(result.byzantine().counts);
         if (!result.passed()) {
             failures.add(result);
         }
@@ -103,8 +102,15 @@ public final class SimulationReport {
 
     /** How often each Byzantine behaviour was shown, and how correct replicas reacted. */
     public static final class ByzantineTally {
-        private final TreeMap<String, Counts> counts = new TreeMap<>();
-        private final TreeMap<String, TreeMap<String, Long>> changedFields = new TreeMap<>();
+        private final ByzantineCounts counts;
+
+        public ByzantineTally() {
+            this(new ByzantineCounts());
+        }
+
+        ByzantineTally(ByzantineCounts counts) {
+            this.counts = counts;
+        }
 
         /**
          * The counts of one behaviour.
@@ -115,78 +121,31 @@ public final class SimulationReport {
          * @param deposed times that a correct replica left a view in which such a replica was primary
          * @param executed batches that correct replicas executed beside such a replica
          */
-        public record Counts(long deviated, long refused, long contradictions, long deposed, long executed) {
-            static final Counts ZERO = new Counts(0, 0, 0, 0, 0);
-            static final Counts DEVIATED = new Counts(1, 0, 0, 0, 0);
-            static final Counts REFUSED = new Counts(0, 1, 0, 0, 0);
-            static final Counts CONTRADICTION = new Counts(0, 0, 1, 0, 0);
-            static final Counts DEPOSED = new Counts(0, 0, 0, 1, 0);
-            static final Counts EXECUTED = new Counts(0, 0, 0, 0, 1);
-
-            private Counts plus(Counts other) {
-                return new Counts(
-                        deviated + other.deviated,
-                        refused + other.refused,
-                        contradictions + other.contradictions,
-                        deposed + other.deposed,
-                        executed + other.executed);
-            }
-        }
-
-        void count(String behaviour, Counts more) {
-            counts.merge(behaviour, more, Counts::plus);
-        }
-
-        private void add(ByzantineTally other) {
-            other.counts.forEach(this::count);
-            changed(other.changedFields);
-        }
-
-        void changed(Map<String, ? extends Map<String, Long>> more) {
-            more.forEach((field, states) -> states.forEach((state, times) ->
-                    changedFields.computeIfAbsent(field, f -> new TreeMap<>()).merge(state, times, Long::sum)));
-        }
+        public record Counts(long deviated, long refused, long contradictions, long deposed, long executed) {}
 
         /** How often Byzantine replicas changed each field of a message, by the state of the sender. */
         public SortedMap<String, TreeMap<String, Long>> changedFields() {
-            return Collections.unmodifiableSortedMap(changedFields);
+            return Collections.unmodifiableSortedMap(counts.changedFields);
         }
 
         /** By the name of the behaviour. */
         public SortedMap<String, Counts> byBehaviour() {
-            return Collections.unmodifiableSortedMap(counts);
+            return Collections.unmodifiableSortedMap(counts.byBehaviour);
         }
     }
 
     /** How often each fault was injected, and into replicas of which role. */
     public static final class FaultTally {
-        static final String VOID_ENTRIES = "void-entries";
-
         private static final Set<String> NO_ROLES = Set.of("down", "world");
 
-        private final TreeMap<String, TreeMap<String, Long>> byRole = new TreeMap<>();
-        private final TreeMap<String, Long> handovers = new TreeMap<>();
+        private final FaultCounts counts;
 
-        static String crashIn(HandoverStep step, boolean power) {
-            return (power ? "powercut-while-" : "crash-while-") + step.word();
+        public FaultTally() {
+            this(new FaultCounts());
         }
 
-        /**
-         * {@code role}: leader, follower, candidate …, "down", or "world" for a fault that belongs to no single node.
-         */
-        void count(FaultKind kind, String role) {
-            add(kind.word(), role, 1);
-        }
-
-        /** A change has ended an epoch. */
-        void count(ChangeKind kind) {
-            add(kind.word(), "world", 1);
-        }
-
-        void countInHandovers(String what, long times) {
-            if (times > 0) {
-                handovers.merge(what, times, Long::sum);
-            }
+        FaultTally(FaultCounts counts) {
+            this.counts = counts;
         }
 
         /**
@@ -195,28 +154,19 @@ public final class SimulationReport {
          * absent.
          */
         public SortedMap<String, Long> handovers() {
-            return Collections.unmodifiableSortedMap(handovers);
-        }
-
-        private void add(String fault, String role, long times) {
-            byRole.computeIfAbsent(fault, k -> new TreeMap<>()).merge(role, times, Long::sum);
-        }
-
-        private void add(FaultTally other) {
-            other.byRole.forEach((fault, roles) -> roles.forEach((role, times) -> add(fault, role, times)));
-            other.handovers.forEach(this::countInHandovers);
+            return Collections.unmodifiableSortedMap(counts.handovers);
         }
 
         /** By fault name; a fault that never happened is absent. */
         public SortedMap<String, Long> fired() {
             TreeMap<String, Long> fired = new TreeMap<>();
-            byRole.forEach((fault, roles) -> fired.put(fault, sum(roles.values())));
+            counts.byRole.forEach((fault, roles) -> fired.put(fault, sum(roles.values())));
             return fired;
         }
 
         /** By fault name, then by role. */
         public SortedMap<String, TreeMap<String, Long>> byRole() {
-            return Collections.unmodifiableSortedMap(byRole);
+            return Collections.unmodifiableSortedMap(counts.byRole);
         }
 
         private static long sum(Collection<Long> times) {
@@ -229,11 +179,11 @@ public final class SimulationReport {
          */
         public List<String> missing(double expected) {
             TreeMap<String, Long> met = new TreeMap<>();
-            byRole.values().forEach(roles -> roles.forEach((role, times) -> met.merge(role, times, Long::sum)));
+            counts.byRole.values().forEach(roles -> roles.forEach((role, times) -> met.merge(role, times, Long::sum)));
             met.keySet().removeAll(NO_ROLES);
             long all = sum(met.values());
             List<String> lines = new ArrayList<>();
-            byRole.forEach((fault, roles) -> {
+            counts.byRole.forEach((fault, roles) -> {
                 TreeMap<String, Long> replicas = new TreeMap<>(roles);
                 replicas.keySet().removeAll(NO_ROLES);
                 long hit = sum(replicas.values());

@@ -85,8 +85,8 @@ final class SimulationRun {
             ChangeKind.between(cluster.decisions.configuration(epoch - 1), cluster.decisions.configuration(epoch))
                     .ifPresent(cluster.tally::count);
         }
-        cluster.tally.countInHandovers(FaultTally.VOID_ENTRIES, cluster.decisions.voidEntries());
-        ByzantineTally byzantine = cluster.byzantine.tally();
+        cluster.tally.countInHandovers(FaultCounts.VOID_ENTRIES, cluster.decisions.voidEntries());
+        ByzantineCounts byzantine = cluster.byzantine.tally();
         if (hostile != null) {
             byzantine.changed(hostile.changedFields());
         }
@@ -96,14 +96,14 @@ final class SimulationRun {
                 time.now(),
                 time.events(),
                 cluster.invariants.checks.count(),
-                faults.tally(),
+                new FaultTally(faults.tally()),
                 faults.list(),
                 time.traceHash(),
                 tally.asked,
                 tally.replied,
                 tally.refused,
                 tally.unknown,
-                byzantine);
+                new ByzantineTally(byzantine));
     }
 
     private void startClientsOfNewGroups(Configuration configuration) {

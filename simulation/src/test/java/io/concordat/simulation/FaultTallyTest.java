@@ -6,7 +6,8 @@ import io.concordat.simulation.SimulationReport.FaultTally;
 import org.junit.jupiter.api.Test;
 
 class FaultTallyTest {
-    private final FaultTally tally = new FaultTally();
+    private final FaultCounts counts = new FaultCounts();
+    private final FaultTally tally = new FaultTally(counts);
 
     @Test
     void aRoleThatAFaultShouldHaveMetIsNamed() {
@@ -30,7 +31,7 @@ class FaultTallyTest {
 
     private void struck(FaultKind kind, String role, int times) {
         for (int i = 0; i < times; i++) {
-            tally.count(kind, role);
+            counts.count(kind, role);
         }
     }
 }

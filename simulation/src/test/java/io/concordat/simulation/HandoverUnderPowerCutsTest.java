@@ -113,7 +113,7 @@ class HandoverUnderPowerCutsTest {
         script.run.clients.forEach(client -> client.rest(true));
         script.until("all run in epoch 1", () -> script.cluster.nodes.stream()
                 .allMatch(node -> node.runsIn(1) && !node.incarnation().crashArmed()));
-        return script.cluster.tally.handovers().keySet();
+        return script.cluster.tally.handovers.keySet();
     }
 
     private ScriptedChanges traced(SimulationPlan plan) {
