@@ -50,7 +50,7 @@ class TrustPageTest {
                         PeerHello.class,
                         Question.class,
                         ProofFrames.Reply.class,
-                        Class.forName("io.concordat.engine.internal.replica.SharedHeartbeat"))
+                        Class.forName("io.concordat.engine.internal.idle.SharedHeartbeat"))
                 .forEach(this::records);
         Arrays.stream(Bundle.class.getDeclaredClasses())
                 .filter(type -> type.getSimpleName().equals("Fields"))

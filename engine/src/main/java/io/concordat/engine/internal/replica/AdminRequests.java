@@ -1,5 +1,7 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;

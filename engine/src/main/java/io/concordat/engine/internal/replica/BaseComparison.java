@@ -1,5 +1,7 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.SnapshotOffers;
 import io.concordat.engine.internal.snapshot.Manifest;

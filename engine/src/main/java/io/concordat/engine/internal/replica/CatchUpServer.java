@@ -4,6 +4,9 @@ import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.KeptSnapshots;
+import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.epoch.EntrySnapshot;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.Manifest;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Serves executed entries and offers snapshots to learners, and to members that have missed the end of an epoch. It
  * reads on the read loop, and is otherwise confined to the group's loop.
  */
-final class CatchUpServer {
+public final class CatchUpServer {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpServer.class);
 
     /** The receiver verifies the signatures of a quorum for each. */
@@ -58,11 +61,11 @@ final class CatchUpServer {
      */
     record Served(ReplicaContext context, long executed, long term, int leader, LongPredicate offers) {}
 
-    CatchUpServer(GroupParts parts) {
+    public CatchUpServer(GroupParts parts) {
         this.parts = parts;
     }
 
-    void fetch(int from, long after, Served served) {
+    public void fetch(int from, long after, Served served) {
         if (served.context()
                 .history()
                 .roster()
@@ -95,7 +98,7 @@ final class CatchUpServer {
         }
     }
 
-    void askOffers(int from, Served served) {
+    public void askOffers(int from, Served served) {
         if (admits(from)) {
             parts.node.readLoop().execute(() -> {
                 List<EpochMessage> answers = Stream.concat(
@@ -194,7 +197,7 @@ final class CatchUpServer {
     }
 
     /** The index after which learners in contact need the log; {@link Long#MAX_VALUE} if there are none. */
-    long neededAfter() {
+    public long neededAfter() {
         long now = parts.node.now();
         needs.values().removeIf(need -> now - need.at() > CONTACT_NANOS);
         return needs.values().stream().mapToLong(Need::after).min().orElse(Long.MAX_VALUE);

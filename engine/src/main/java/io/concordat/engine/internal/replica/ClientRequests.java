@@ -2,7 +2,15 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.internal.replica.PendingBundles.Arrival;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.idle.Ticker;
+import io.concordat.engine.internal.intake.Admission;
+import io.concordat.engine.internal.intake.Batcher;
+import io.concordat.engine.internal.intake.OwnConnection;
+import io.concordat.engine.internal.intake.PendingBundles.Arrival;
+import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;

@@ -1,5 +1,8 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.protocol.AdminRequest;
 
 /**

@@ -2,6 +2,11 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Protocol;

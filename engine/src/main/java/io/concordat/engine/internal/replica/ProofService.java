@@ -6,6 +6,8 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogWrite.RecordKind;

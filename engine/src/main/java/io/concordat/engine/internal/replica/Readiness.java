@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.api.Condition;
+import io.concordat.engine.internal.context.Conditions;
 import io.concordat.protocol.Protocol;
 
 /**

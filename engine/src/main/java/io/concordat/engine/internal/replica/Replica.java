@@ -10,11 +10,29 @@ import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Envelope;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.apply.ApplyGate;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.EnrolledKeys;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.Learner;
+import io.concordat.engine.internal.idle.Quiescence;
+import io.concordat.engine.internal.idle.Ticker;
+import io.concordat.engine.internal.intake.Admission;
+import io.concordat.engine.internal.intake.Backpressure;
+import io.concordat.engine.internal.intake.Batcher;
+import io.concordat.engine.internal.intake.DurableProgress;
+import io.concordat.engine.internal.intake.PendingBundles;
+import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
@@ -44,14 +62,14 @@ import org.slf4j.LoggerFactory;
  * One member of one group, for one epoch. Its loop takes events, steps the protocol and carries out the effects.
  * Methods are for any thread unless they are private or say otherwise.
  */
-final class Replica extends ReplicaLoop {
+public final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     /** For one empty batch to be executed, before a snapshot is taken for another member. */
     private static final long NEXT_ENTRY_NANOS = 200_000_000;
 
-    final ReplicaContext context;
-    final Applier applier;
+    public final ReplicaContext context;
+    public final Applier applier;
     private final Listener listener;
     private final Clock clock;
     private final Protocol protocol;
@@ -96,7 +114,7 @@ final class Replica extends ReplicaLoop {
     private long now;
 
     /** Called on the loop, in the middle of an input. */
-    interface Listener {
+    public interface Listener {
         /** The entries that the log held at the start are executed. */
         void replayed();
 
@@ -111,7 +129,7 @@ final class Replica extends ReplicaLoop {
     }
 
     /** Starts the protocol; {@link #start} starts the clock. */
-    Replica(ReplicaContext context, ReplicaStart start, Listener listener) {
+    public Replica(ReplicaContext context, ReplicaStart start, Listener listener) {
         super(context.parts().loop);
         HostSetup setup = context.setup();
         this.context = context;
@@ -228,7 +246,7 @@ final class Replica extends ReplicaLoop {
     }
 
     /** Begins to take messages and to tick. */
-    void start() {
+    public void start() {
         if (applier.applied() >= context.opened().tail().index()) {
             replayed = true;
             listener.replayed();
@@ -249,41 +267,41 @@ final class Replica extends ReplicaLoop {
                 context.parts().standing.outvoted());
     }
 
-    Admission clients() {
+    public Admission clients() {
         return clients;
     }
 
     /** See {@link ReplicaContext#settles}. */
-    boolean settled() {
+    public boolean settled() {
         return context.settles(applier.applied());
     }
 
     /** Whether promises of this node may be missing. On the loop. */
-    boolean stateLost() {
+    public boolean stateLost() {
         return stateLoss.promisesMissing();
     }
 
     /** The last entry that was handed to the state machine. On the loop. */
-    LogTail handed() {
+    public LogTail handed() {
         return progress.handed();
     }
 
     /** See {@link ReplicaSnapshots#holdsEarlierEpochs}. On the loop. */
-    boolean holdsEarlierEpochs() {
+    public boolean holdsEarlierEpochs() {
         return snapshots.holdsEarlierEpochs();
     }
 
-    CatchUpServer.Served served() {
+    public CatchUpServer.Served served() {
         return new CatchUpServer.Served(context, applier.applied(), role.term(), readiness.leader(), this::offers);
     }
 
     @Override
-    Effect.RoleChanged role() {
+    public Effect.RoleChanged role() {
         return role;
     }
 
     @Override
-    long now() {
+    public long now() {
         return now;
     }
 
@@ -292,12 +310,12 @@ final class Replica extends ReplicaLoop {
     }
 
     /** The leader with which the group can commit, 0 for none. */
-    int servingLeader() {
+    public int servingLeader() {
         return readiness.leader();
     }
 
     /** Free space has fallen below the reserve, or there is room again. */
-    void diskSpace(boolean full) {
+    public void diskSpace(boolean full) {
         post(() -> {
             diskFull = full;
             batcher.diskSpace(full);
@@ -306,7 +324,7 @@ final class Replica extends ReplicaLoop {
     }
 
     /** The answer to a status request, without the state hash. */
-    StatusReply metrics() {
+    public StatusReply metrics() {
         return reporter.metrics();
     }
 
@@ -325,18 +343,18 @@ final class Replica extends ReplicaLoop {
     }
 
     /** A peer has stored a later incarnation of this node than the disk holds: the disk was rolled back. */
-    void rolledBackLater(String reason) {
+    public void rolledBackLater(String reason) {
         post(() -> rolledBack(reason));
     }
 
     /** As {@link #rolledBackLater}, on the loop. */
-    void rolledBack(String reason) {
+    public void rolledBack(String reason) {
         stateLoss.suspected();
         step(new Event.RollbackSuspected(reason));
         stateLoss.settle();
     }
 
-    void connected(int node, Transport.PeerHello theirs) {
+    public void connected(int node, Transport.PeerHello theirs) {
         if (context.setup().genesis().contains(node)) {
             post(() -> {
                 step(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
@@ -345,14 +363,14 @@ final class Replica extends ReplicaLoop {
         }
     }
 
-    void disconnected(int node, boolean reset) {
+    public void disconnected(int node, boolean reset) {
         if (context.setup().genesis().contains(node)) {
             stepLater(new Event.PeerUnreachable(node, reset));
         }
     }
 
     /** A message of the engine whose envelope names {@code epoch}. A transfer may have a source in a later one. */
-    void fromEngine(int sender, long epoch, Message message) {
+    public void fromEngine(int sender, long epoch, Message message) {
         boolean ours =
                 epoch == context.groupContext().epoch() || !context.parts().node.changes();
         if (!context.sharesRules(sender)) {
@@ -377,7 +395,7 @@ final class Replica extends ReplicaLoop {
     }
 
     /** Takes a snapshot for the repair of {@code member}. It must be newer than the snapshots of that member. */
-    void snapshotFor(int member) {
+    public void snapshotFor(int member) {
         post(() -> {
             if (context.votes()
                     && context.sharesRules(member)
@@ -391,12 +409,12 @@ final class Replica extends ReplicaLoop {
     }
 
     /** Whether other members may get the snapshot at {@code index}. */
-    boolean offers(long index) {
+    public boolean offers(long index) {
         return context.parts().standing.vouchesFor(index) && !applier.divergence.disputed();
     }
 
     /** See {@link ClientRequests#ownBundle}. */
-    void submit(Bundle bundle) {
+    public void submit(Bundle bundle) {
         requests.ownBundle(bundle);
     }
 
@@ -406,7 +424,7 @@ final class Replica extends ReplicaLoop {
      * @param tail proved entries up to the end of the epoch, of which some may have been handed over already
      * @param then see {@link Applier#leave}
      */
-    void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
+    public void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
         stopped = true;
         ticker.stop();
         peers.close();
@@ -421,7 +439,7 @@ final class Replica extends ReplicaLoop {
     }
 
     /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
-    void stop(ErrorCode code, String reason, Runnable then) {
+    public void stop(ErrorCode code, String reason, Runnable then) {
         postAlways(() -> {
             stopped = true;
             ticker.stop();
@@ -435,7 +453,7 @@ final class Replica extends ReplicaLoop {
     }
 
     /** See {@link AdminRequests#transferLeadership}. */
-    void transferLeadership(int node, Runnable then) {
+    public void transferLeadership(int node, Runnable then) {
         admin.transferLeadership(node, then);
     }
 
@@ -463,12 +481,12 @@ final class Replica extends ReplicaLoop {
     }
 
     @Override
-    boolean asleep() {
+    public boolean asleep() {
         return ticker.asleep();
     }
 
     @Override
-    boolean waitsForTurn() {
+    public boolean waitsForTurn() {
         return ticker.waitsForTurn();
     }
 
@@ -486,7 +504,7 @@ final class Replica extends ReplicaLoop {
     }
 
     @Override
-    void failed(Throwable cause) {
+    public void failed(Throwable cause) {
         peers.stop();
         ticker.stop();
         LOG.error("group {}: the replica has failed and stops", context.group().name(), cause);
@@ -501,7 +519,7 @@ final class Replica extends ReplicaLoop {
     }
 
     @Override
-    long step(Event event) {
+    public long step(Event event) {
         now = Math.max(now, clock.monotonicNanos());
         if (quiescence.beforeStep(now, event instanceof Event.Tick)) {
             protocol.keepLogAfter(listener.neededAfter());
@@ -530,7 +548,7 @@ final class Replica extends ReplicaLoop {
 
     /** Batches and read rounds grow with the load. */
     @Override
-    void afterInputs() {
+    public void afterInputs() {
         batcher.next(now);
         Long round = reads.nextRound(now);
         while (round != null) {

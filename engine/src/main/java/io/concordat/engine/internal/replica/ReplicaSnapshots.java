@@ -2,7 +2,13 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.context.Fingerprint;
+import io.concordat.engine.internal.context.KeptSnapshots;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.intake.DurableProgress;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotFetch;

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import org.slf4j.Logger;

@@ -1,7 +1,14 @@
 package io.concordat.engine.internal.replica;
 
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.apply.ApplyGate;
+import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.context.RepairPauses;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.SnapshotOffers;
+import io.concordat.engine.internal.intake.DurableProgress;
 import io.concordat.engine.internal.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.protocol.Event;

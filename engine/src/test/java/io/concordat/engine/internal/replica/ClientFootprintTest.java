@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.transport.Frame;
 import io.concordat.transport.ProofFrames;
 import io.concordat.transport.wire.ClientWire.StatusRequest;

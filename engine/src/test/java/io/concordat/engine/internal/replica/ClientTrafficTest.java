@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.intake.BatchPace;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;

@@ -44,11 +44,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Node 1 of three, with two groups, a scripted protocol in each, and everything around it in a test's hand. */
 public final class ContractNode {
-    static final Bytes CLUSTER = Bytes.utf8("contract-cluster");
+    public static final Bytes CLUSTER = Bytes.utf8("contract-cluster");
     static final Ed25519Signer NODE = signer(1);
     static final Ed25519Signer PEER = signer(2);
-    static final Ed25519Signer CLIENT = signer(11);
-    static final Ed25519Signer OTHER_CLIENT = signer(12);
+    public static final Ed25519Signer CLIENT = signer(11);
+    public static final Ed25519Signer OTHER_CLIENT = signer(12);
     static final Membership GENESIS = new Membership(
             1,
             List.of(
@@ -56,8 +56,8 @@ public final class ContractNode {
                     new Member(2, PEER.publicKey()),
                     new Member(3, signer(3).publicKey())),
             List.of(CLIENT.publicKey(), OTHER_CLIENT.publicKey()));
-    static final GroupContext MAIN = new GroupContext(CLUSTER, 0, 1);
-    static final GroupContext SIDE = new GroupContext(CLUSTER, 1, 1);
+    public static final GroupContext MAIN = new GroupContext(CLUSTER, 0, 1);
+    public static final GroupContext SIDE = new GroupContext(CLUSTER, 1, 1);
     private static final PeerReceiver.Flow NO_FLOW = new PeerReceiver.Flow() {
         @Override
         public void pause() {}
@@ -78,14 +78,14 @@ public final class ContractNode {
 
     final Stage stage;
     final CommandedDisk disk;
-    final FakeTransport transport = new FakeTransport();
+    public final FakeTransport transport = new FakeTransport();
     final ScriptedProtocol.Factory protocols;
-    final List<String> failures = Collections.synchronizedList(new ArrayList<>());
+    public final List<String> failures = Collections.synchronizedList(new ArrayList<>());
     final Echo machine = new Echo();
-    final ReplicaHost host;
+    public final ReplicaHost host;
     volatile boolean tls;
 
-    ContractNode(Stage stage) {
+    public ContractNode(Stage stage) {
         this(stage, freshDisk(), Limits.DEFAULTS);
     }
 
@@ -145,11 +145,11 @@ public final class ContractNode {
         return disk;
     }
 
-    ScriptedProtocol main() {
+    public ScriptedProtocol main() {
         return protocols.group(0);
     }
 
-    ScriptedProtocol side() {
+    public ScriptedProtocol side() {
         return protocols.group(1);
     }
 
@@ -163,14 +163,14 @@ public final class ContractNode {
     }
 
     /** Makes the group's protocol emit {@code effects} and lets everything that follows happen. */
-    void emit(ScriptedProtocol protocol, Effect... effects) {
+    public void emit(ScriptedProtocol protocol, Effect... effects) {
         protocol.next(effects);
         // Any event will do; only this group must take it, so it comes as a message to that group alone.
         deliver(protocol, Envelope.seal(route(protocol), ScriptedProtocol.Note.plain("go"), null));
         stage.settle();
     }
 
-    void deliver(ScriptedProtocol protocol, Frame frame) {
+    public void deliver(ScriptedProtocol protocol, Frame frame) {
         transport.peers().received(2, Lane.CONTROL, frame, NO_FLOW);
     }
 
@@ -183,7 +183,7 @@ public final class ContractNode {
         return Envelope.seal(route(protocol), message, message.signed() ? PEER : null);
     }
 
-    void lead(ScriptedProtocol protocol) {
+    public void lead(ScriptedProtocol protocol) {
         protocol.status(Role.LEADER, 1, 1, "");
         emit(protocol, new Effect.RoleChanged(Role.LEADER, 1, 1));
     }
@@ -196,7 +196,7 @@ public final class ContractNode {
         return new Effect.Send(2, ScriptedProtocol.Note.signed(text), afterSeq);
     }
 
-    static LogEntry genesis(ScriptedProtocol protocol) {
+    public static LogEntry genesis(ScriptedProtocol protocol) {
         return LogChain.genesis(protocol.start().context(), GENESIS);
     }
 
@@ -204,13 +204,13 @@ public final class ContractNode {
         return entry(MAIN, previous, term, List.of(bundles));
     }
 
-    static LogEntry entry(GroupContext context, LogEntry previous, long term, List<Bundle> bundles) {
+    public static LogEntry entry(GroupContext context, LogEntry previous, long term, List<Bundle> bundles) {
         Batch batch = Batch.of(previous.index() + 1, previous.index(), 0, bundles);
         return LogChain.append(previous.hash(), term, batch, context);
     }
 
     /** A write that replaces everything from the first entry on. */
-    static Effect.Write write(long ioSeq, LogEntry... entries) {
+    public static Effect.Write write(long ioSeq, LogEntry... entries) {
         List<RecordOp> ops = new ArrayList<>();
         ops.add(new RecordOp.Delete(RecordKind.BATCH, entries[0].index(), Long.MAX_VALUE));
         Arrays.stream(entries).forEach(e -> ops.add(RecordOp.Put.of(e)));
@@ -218,12 +218,12 @@ public final class ContractNode {
         return new Effect.Write(new LogWrite(ioSeq, ops, null, new LogTail(last.term(), last.index(), last.hash())));
     }
 
-    static Effect.Apply apply(LogEntry... entries) {
+    public static Effect.Apply apply(LogEntry... entries) {
         return new Effect.Apply(List.of(entries));
     }
 
     /** The wall time of a signing client's session: nonce zero. */
-    static Bytes session(Ed25519Signer client) {
+    public static Bytes session(Ed25519Signer client) {
         return Bundle.sessionId(client.publicKey(), Bytes.wrap(new byte[16]));
     }
 
@@ -231,16 +231,16 @@ public final class ContractNode {
         return new Bundle.Identity(CLUSTER, 0, session(client), client.publicKey());
     }
 
-    static Bundle open(Ed25519Signer client) {
+    public static Bundle open(Ed25519Signer client) {
         return Bundle.open(identity(client), Bytes.wrap(new byte[16]), 3_600_000_000_000L, client::sign);
     }
 
-    static Bundle commands(Ed25519Signer client, long first, String... commands) {
+    public static Bundle commands(Ed25519Signer client, long first, String... commands) {
         List<Bytes> bytes = Arrays.stream(commands).map(Bytes::utf8).toList();
         return Bundle.commands(identity(client), first, bytes, 0, 0, client::sign);
     }
 
-    void submit(FakeClient client, Bundle bundle) {
+    public void submit(FakeClient client, Bundle bundle) {
         transport.clients().received(client, Frame.of(Frame.Kind.BUNDLE, 0, Bytes.EMPTY, bundle.encoded()));
         stage.settle();
     }

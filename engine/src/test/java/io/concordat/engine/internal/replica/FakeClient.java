@@ -11,14 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection as the node sees it; keeps what it is sent. */
-class FakeClient implements ClientConnection {
+public class FakeClient implements ClientConnection {
     private final Bytes key;
     private final List<Frame> frames = Collections.synchronizedList(new ArrayList<>());
     private volatile @Nullable String closed;
 
     private volatile boolean paused;
 
-    FakeClient(Signer signer) {
+    public FakeClient(Signer signer) {
         key = signer.publicKey();
     }
 

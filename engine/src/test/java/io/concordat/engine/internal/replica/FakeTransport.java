@@ -14,14 +14,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps what a node sends, and hands it what a test makes up. */
-final class FakeTransport implements Transport {
+public final class FakeTransport implements Transport {
     private final List<String> sent = Collections.synchronizedList(new ArrayList<>());
     private volatile @Nullable PeerReceiver peers;
     private volatile @Nullable ClientReceiver clients;
     private volatile boolean closed;
     private volatile java.util.function.Consumer<Frame> onSend = frame -> {};
 
-    PeerReceiver peers() {
+    public PeerReceiver peers() {
         return Objects.requireNonNull(peers);
     }
 

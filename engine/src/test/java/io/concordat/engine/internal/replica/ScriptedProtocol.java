@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
  * Follows the script of a test and records its events. Effects queued with {@link #next} leave at the next
  * event that is not a tick.
  */
-final class ScriptedProtocol implements Protocol {
+public final class ScriptedProtocol implements Protocol {
     private final ProtocolStart start;
     private final List<Event> events = Collections.synchronizedList(new ArrayList<>());
     private final List<Long> ticks = Collections.synchronizedList(new ArrayList<>());
@@ -41,7 +41,7 @@ final class ScriptedProtocol implements Protocol {
         status(recovery.isEmpty() ? Role.FOLLOWER : Role.RECOVERY, 0, 0, recovery);
     }
 
-    ProtocolStart start() {
+    public ProtocolStart start() {
         return start;
     }
 
@@ -49,7 +49,7 @@ final class ScriptedProtocol implements Protocol {
         script.add(List.of(effects));
     }
 
-    void behave(BiConsumer<Event, Effects> how) {
+    public void behave(BiConsumer<Event, Effects> how) {
         behaviour = how;
     }
 
@@ -67,7 +67,7 @@ final class ScriptedProtocol implements Protocol {
     }
 
     /** From now on its state is the number 1, and it needs a tick only every {@code nanos}. */
-    void quiescent(long nanos) {
+    public void quiescent(long nanos) {
         idleNanos = nanos;
     }
 
@@ -87,11 +87,11 @@ final class ScriptedProtocol implements Protocol {
         }
     }
 
-    <T extends Event> List<T> events(Class<T> kind) {
+    public <T extends Event> List<T> events(Class<T> kind) {
         return events().stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    List<Long> ticks() {
+    public List<Long> ticks() {
         synchronized (ticks) {
             return List.copyOf(ticks);
         }

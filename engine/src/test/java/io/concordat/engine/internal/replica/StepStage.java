@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
  * test moves. A test gives the same result on every machine, however busy. Each task has a depth: how many hand-overs
  * led to it.
  */
-final class StepStage implements HostRuntime, ContractNode.Stage {
+public final class StepStage implements HostRuntime, ContractNode.Stage {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final PriorityQueue<Alarm> alarms =
             new PriorityQueue<>(Comparator.comparingLong(Alarm::at).thenComparingLong(Alarm::order));
@@ -42,11 +42,11 @@ final class StepStage implements HostRuntime, ContractNode.Stage {
     }
 
     /** The loop of this name runs no task until {@link #release}. */
-    void hold(String loop) {
+    public void hold(String loop) {
         heldLoop = loop;
     }
 
-    void release() {
+    public void release() {
         heldLoop = "";
         held.forEach(this::handOver);
         held.clear();
@@ -62,7 +62,7 @@ final class StepStage implements HostRuntime, ContractNode.Stage {
     }
 
     /** Lets time pass; timers that are due fire on the way. */
-    void advance(Duration time) {
+    public void advance(Duration time) {
         long end = nanos + time.toNanos();
         for (Alarm next = alarms.peek(); next != null && next.at <= end; next = alarms.peek()) {
             alarms.remove();

@@ -1,0 +1,696 @@
+package io.concordat.engine.internal.apply;
+
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Handover;
+import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.GroupCounters;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.execution.BundleResult;
+import io.concordat.engine.internal.execution.ChangeJudge;
+import io.concordat.engine.internal.execution.EpochEnd;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
+import io.concordat.engine.internal.execution.Sessions.SessionEvents;
+import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.intake.PendingBundles.Routes;
+import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
+import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.Invariant;
+import io.concordat.transport.Frame;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes committed batches on a loop of its own and answers clients from there. Queries and requests for the state
+ * wait here for their index. Methods without another note are for any thread.
+ */
+public final class Applier {
+    /** How long to wait for a snapshot that is being written, before looking again. */
+    private static final long BUSY_NANOS = 50_000_000;
+
+    private static final int HEADER_BYTES = 16 << 10;
+    private static final long REFRESH_NANOS = 1_000_000_000;
+    private static final long IDLE_REFRESH_NANOS = 30 * REFRESH_NANOS;
+
+    /** Fewer are executed where they were committed, if they are fast: waking this loop's thread costs more. */
+    private static final int FEW = 16;
+    /** Bundles for whose commands receipts are given. */
+    private static final int STORED_RUNS = 4_096;
+
+    private final ReplicaContext context;
+    private final ClientFrames frames;
+    private final Loop loop;
+    private final Clock clock;
+    private final Routes routes;
+    private final Listener listener;
+    private final DueSnapshots snapshots;
+    private final ExecutedRuns runs;
+    private final GroupCounters counters;
+
+    public final Pauses pauses;
+    public final StateHasher hasher;
+    public final BlockedCallWatch blocking;
+    public final DivergenceWatch divergence;
+    private final StateStanding standing;
+    private final MachineCalls calls;
+    private final StructureSamples samples;
+    private final SlowQueries slowQueries = new SlowQueries();
+    private final boolean mayRunInline;
+    private final TreeMap<Long, List<PendingReads.Read>> reads = new TreeMap<>();
+    private final TreeMap<Long, List<AwaitedState>> freezes = new TreeMap<>();
+    private @Nullable GroupMachine machine;
+    /** Not null while the next refresh is a late one. */
+    private Loop.@Nullable Timer idleRefresh;
+
+    private volatile SortedMap<String, Long> metrics;
+    private volatile long applied;
+    private volatile long stateBytes;
+    private volatile long clusterNanos;
+    private volatile boolean ended;
+    private volatile boolean left;
+    private volatile boolean stopped;
+
+    /** The replica; called on the applying loop, about snapshots also in the pool. */
+    public interface Listener {
+        Effect.RoleChanged role();
+
+        void applied(long index, long nextDeadline, List<LogEntry> entries);
+
+        /** A change has ended the epoch. Comes before the call of {@link #applied} for its entry. */
+        void ended(Handover handover, Configuration next);
+
+        /** A snapshot was taken or refused. */
+        void snapshotEnded(Event event);
+
+        void failed(Throwable cause);
+    }
+
+    /** An executed command's reply, and the index of its batch. */
+    public record Executed(long index, CachedReply reply) {}
+
+    public Applier(ReplicaContext context, ReplicaStart start, Routes routes, Listener listener) {
+        this.counters = context.parts().counters;
+        this.context = context;
+        this.frames = context.frames();
+        this.loop = context.parts().loop("apply");
+        this.clock = context.clock();
+        this.routes = routes;
+        this.listener = listener;
+        this.pauses = new Pauses(clock);
+        HostSetup setup = context.setup();
+        String name = context.group().name();
+        // Inline calls borrow threads that all groups share. Only a program's own groups have a feed.
+        this.mayRunInline = setup.groups().size() == 1 || context.group().changes() == null;
+        this.calls = new MachineCalls(name);
+        this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
+        this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
+        this.runs = new ExecutedRuns(setup.protocol().proofs().certifies() ? STORED_RUNS : 0);
+        this.standing = context.parts().standing;
+        this.divergence = new DivergenceWatch(
+                name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
+        this.samples =
+                new StructureSamples(clock, hasher, divergence.structure, () -> divergence.alone() ? null : freeze());
+        this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
+        blocking.start(this::stop);
+        EndedState carried = start.carried();
+        LoadedSnapshot restored = start.restored();
+        standing.begins(
+                restored == null
+                        ? context.boundary().index()
+                        : restored.manifest().index());
+        calls.settleUnless(standing::outvoted);
+        GroupMachine first = carried == null ? open(restored) : carry(carried);
+        this.machine = first;
+        this.clusterNanos = first.effectiveNanos();
+        this.metrics = first.metrics();
+        this.applied = first.appliedIndex();
+        loop.schedule(REFRESH_NANOS, guarded(this::refresh));
+    }
+
+    /** The last entry that the state contains; only before {@link #start}. */
+    public LogTail position() {
+        return snapshots.last();
+    }
+
+    /** The state of the start may be the last one of its epoch. It may also have timers, and no entry may follow it. */
+    public void start() {
+        if (machine().end() != null) {
+            onLoop(this::noteEnd);
+        } else if (applied > context.boundary().index() + 1
+                && applied >= context.opened().tail().index()) {
+            onLoop(() -> listener.applied(applied, batchDue(), List.of()));
+        }
+    }
+
+    private long batchDue() {
+        return machine().batchDue(machine().nextDeadline());
+    }
+
+    private GroupMachine carry(EndedState from) {
+        HostSetup setup = context.setup();
+        MachineSource machines = new MachineSource(
+                context.group().machines(), calls, false, context.store().checkpoints());
+        GroupMachine opened = GroupMachine.continuing(
+                from.frozen(), context.groupContext(), setup.limits(), setup.settings(), machines);
+        opened.continueChangesOf(context.group().changes());
+        snapshots.carried(from, opened.changedByOpen());
+        opened.judgeChangesBy(
+                new ChangeJudge(context.history(), context.parts().node.verifier()));
+        return opened;
+    }
+
+    private GroupMachine open(@Nullable LoadedSnapshot from) {
+        HostSetup setup = context.setup();
+        MachineSource machines = new MachineSource(
+                context.group().machines(),
+                calls,
+                from != null && from.newRules(),
+                context.store().checkpoints());
+        GroupMachine opened = from == null
+                ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
+                : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);
+        opened.publishChangesTo(context.group().changes());
+        opened.judgeChangesBy(
+                new ChangeJudge(context.history(), context.parts().node.verifier()));
+        if (from != null) {
+            snapshots.restored(from.manifest(), opened.changedByOpen());
+            divergence.restored(opened.appliedIndex(), opened.fingerprint());
+        }
+        return opened;
+    }
+
+    private void refresh() {
+        SortedMap<String, Long> before = metrics;
+        metrics = machine().metrics();
+        boolean idle = samples.tick(applied)
+                && metrics.equals(before)
+                && context.parts().rests();
+        Loop.Timer next = loop.schedule(idle ? IDLE_REFRESH_NANOS : REFRESH_NANOS, guarded(this::refresh));
+        idleRefresh = idle ? next : null;
+    }
+
+    /** The machine was called, so its metrics may change. */
+    private void refreshSoon() {
+        if (idleRefresh != null) {
+            idleRefresh.cancel();
+            idleRefresh = null;
+            loop.schedule(REFRESH_NANOS, guarded(this::refresh));
+        }
+    }
+
+    /** Null when the user's machine fails, which is logged. */
+    private @Nullable FrozenGroup freeze() {
+        try {
+            return machine().freeze();
+        } catch (MachineFailure e) {
+            return null;
+        }
+    }
+
+    public void apply(List<LogEntry> entries) {
+        Runnable all = guarded(() -> {
+            long began = clock.monotonicNanos();
+            long finished = began;
+            int executed = 0;
+            // Entries after the end of the epoch are void, even if they are committed.
+            while (executed < entries.size() && machine().end() == null) {
+                long before = finished;
+                applyOne(entries.get(executed++));
+                finished = clock.monotonicNanos();
+                counters.batchTimes.accept(finished - before);
+            }
+            counters.applyNanos.add(finished - began);
+            listener.applied(
+                    machine().appliedIndex(),
+                    machine().batchDue(machine().knownDeadline()),
+                    entries.subList(0, executed));
+        });
+        if (mayRunInline && few(entries)) {
+            runInlineIf(
+                    () -> entries.stream().allMatch(e -> machine().isFast(e.batch())) && waitingReadsAreFast(), all);
+        } else {
+            loop.execute(all);
+        }
+    }
+
+    private static boolean few(List<LogEntry> entries) {
+        int count = 0;
+        for (LogEntry entry : entries) {
+            for (Bundle bundle : entry.batch().bundles()) {
+                count += bundle.count();
+            }
+        }
+        return count <= FEW && entries.size() <= FEW;
+    }
+
+    /** The thread that executes a batch also answers the queries that wait for it. */
+    private boolean waitingReadsAreFast() {
+        int count = 0;
+        for (List<PendingReads.Read> queries : reads.values()) {
+            count += queries.size();
+            if (count > FEW || !areFast(queries)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean areFast(List<PendingReads.Read> queries) {
+        return queries.stream().allMatch(q -> machine().isFast(q.query()));
+    }
+
+    /** Runs {@code task} on this thread when the loop is idle and the machine, asked on the loop, is quick about it. */
+    private void runInlineIf(BooleanSupplier fast, Runnable task) {
+        Thread caller = Thread.currentThread();
+        boolean[] here = {true};
+        loop.executeHereWhenIdle(guarded(() -> {
+            if (here[0] && Thread.currentThread() == caller && !fast.getAsBoolean()) {
+                // The order is kept: only this caller hands over ordered tasks, and it is here.
+                loop.execute(task);
+            } else {
+                task.run();
+            }
+        }));
+        here[0] = false;
+    }
+
+    /**
+     * Replaces the state by that of a snapshot; {@code then} runs on this loop. The old state is released before {@code
+     * from} loads the new one, so that the heap need not hold both.
+     */
+    public void swap(Supplier<LoadedSnapshot> from, Runnable then) {
+        onLoop(() -> {
+            machine = null;
+            snapshots.breakOff();
+            machine = open(from.get());
+            passed(machine().appliedIndex());
+            while (!freezes.isEmpty() && freezes.firstKey() < applied) {
+                freezes.pollFirstEntry().getValue().forEach(waiting -> waiting.complete(null));
+            }
+            listener.applied(applied, batchDue(), List.of());
+            then.run();
+        });
+    }
+
+    /**
+     * Keeps the state aside, replaces it by the snapshot {@code id}, and executes the log again as far as before.
+     * {@code then} gets that index on this loop, or 0 if nothing was replaced.
+     */
+    public void repair(SnapshotId id, LongConsumer then) {
+        onLoop(() -> {
+            RecordLog log = context.opened().log();
+            if (ended || id.index() > applied || log.durable() < applied) {
+                then.accept(0);
+                return;
+            }
+            snapshots.keepAside(machine());
+            machine = null;
+            snapshots.breakOff();
+            samples.replaced();
+            machine = open(LoadedSnapshot.load(context.store(), id));
+            while (machine().appliedIndex() < applied && machine().end() == null) {
+                repeatSome(log);
+            }
+            divergence.restored(machine().appliedIndex(), machine().fingerprint());
+            passed(machine().appliedIndex());
+            listener.applied(applied, batchDue(), List.of());
+            then.accept(applied);
+        });
+    }
+
+    private void repeatSome(RecordLog log) {
+        long next = machine().appliedIndex() + 1;
+        try {
+            List<LogEntry> entries = log.read(next, applied, context.limits().batchBytes());
+            Invariant.check(!entries.isEmpty(), "a repair needs the entries %d to %d", next, applied);
+            for (LogEntry entry : entries) {
+                if (machine().end() == null) {
+                    machine().apply(entry, query -> false, result -> {});
+                    snapshots.repeated(entry, machine());
+                }
+            }
+        } catch (StorageException e) {
+            throw new Invariant.Violation("the log cannot be read for a repair: " + e.getMessage());
+        }
+    }
+
+    /**
+     * A quorum has had this state at {@code index} or later, so the replica serves again. {@code then} runs on this
+     * loop.
+     *
+     * @param source the snapshot that has replaced the differing state, if one has
+     */
+    public void confirmed(long index, @Nullable SnapshotId source, Runnable then) {
+        onLoop(() -> {
+            if (standing.confirmed(index, snapshots.newestOther(source))) {
+                ChangeFeed changes = context.group().changes();
+                if (changes != null) {
+                    changes.resume(applied);
+                }
+                machine().continueChangesOf(null);
+                then.run();
+            }
+        });
+    }
+
+    /** Never called while a state is being replaced: both happen on this loop. */
+    private GroupMachine machine() {
+        GroupMachine here = machine;
+        if (here == null) {
+            throw new IllegalStateException("the state is being replaced");
+        }
+        return here;
+    }
+
+    /** Takes a snapshot once everything handed over before is executed. */
+    public void takeSnapshot() {
+        onLoop(() -> {
+            if (!snapshots.takeNow(machine())) {
+                loop.schedule(BUSY_NANOS, this::takeSnapshot);
+            }
+        });
+    }
+
+    /** As {@link #takeSnapshot}, right after the entry at {@code index}, which was not handed over yet. */
+    public void takeSnapshotAt(long index) {
+        onLoop(() -> snapshots.takeAt(index));
+    }
+
+    /** Answers {@code queries} from the state at {@code index} or later. */
+    public void read(long index, List<PendingReads.Read> queries) {
+        Runnable all = guarded(() -> {
+            if (ended) {
+                queries.forEach(this::refuse);
+            } else if (machine().appliedIndex() >= index) {
+                queries.forEach(this::answer);
+            } else {
+                reads.computeIfAbsent(index, i -> new ArrayList<>()).addAll(queries);
+            }
+        });
+        if (mayRunInline && queries.size() <= FEW) {
+            runInlineIf(() -> areFast(queries), all);
+        } else {
+            loop.execute(all);
+        }
+    }
+
+    /**
+     * Hands {@code then} the state at exactly {@code index} (0: the current one), or null when that index has passed or
+     * was not reached within {@code waitNanos}, or when the user's machine fails.
+     */
+    public void freezeAt(long index, long waitNanos, Consumer<@Nullable FrozenGroup> then) {
+        onLoopOr(() -> then.accept(null), () -> {
+            long now = machine().appliedIndex();
+            if (index == 0 || index == now) {
+                then.accept(freeze());
+            } else if (index < now || waitNanos <= 0) {
+                then.accept(null);
+            } else {
+                freezes.computeIfAbsent(index, i -> new ArrayList<>())
+                        .add(new AwaitedState(then, loop.schedule(waitNanos, () -> giveUp(index, then))));
+            }
+        });
+    }
+
+    /** Ends a wait of {@link #freezeAt} early, unless it has ended. */
+    public void stopWaiting(long index, Consumer<@Nullable FrozenGroup> then) {
+        onLoop(() -> giveUp(index, then));
+    }
+
+    /** Hands {@code then} the reply to a command, or null when it is not stored here. */
+    public void recall(Bytes session, long number, Consumer<@Nullable Executed> then) {
+        onLoopOr(() -> then.accept(null), () -> {
+            CachedReply reply = machine().reply(session, number);
+            long index = runs.indexOf(session, number);
+            then.accept(reply == null || index == 0 || standing.outvoted() ? null : new Executed(index, reply));
+        });
+    }
+
+    /** Hands {@code then} the last executed index if the session is open, else 0. */
+    public void indexWith(Bytes session, LongConsumer then) {
+        onLoop(() -> then.accept(machine().isOpen(session) ? machine().appliedIndex() : 0));
+    }
+
+    private void giveUp(long index, Consumer<@Nullable FrozenGroup> then) {
+        List<AwaitedState> waiting = freezes.getOrDefault(index, List.of());
+        waiting.stream().filter(each -> each.then().equals(then)).findFirst().ifPresent(ended -> {
+            waiting.remove(ended);
+            if (waiting.isEmpty()) {
+                freezes.remove(index);
+            }
+            ended.complete(null);
+        });
+    }
+
+    private void applyOne(LogEntry entry) {
+        Consumer<BundleResult> deliver = result -> {
+            if (result.error() == null) {
+                counters.commands.add(result.count());
+            }
+            runs.executed(result, entry.index());
+            if (result.kind() == Bundle.Kind.END && !standing.outvoted()) {
+                // Before the events of the batch, which grant the locks of these sessions to others.
+                routes.reportEnded(frames, machine()::hasEnded);
+            }
+            reply(result, entry.index());
+        };
+        Applied done = machine()
+                .apply(entry, query -> !standing.outvoted() && routes.of(SessionKey.of(query)) != null, deliver);
+        counters.batches.increment();
+        done.results().forEach(deliver);
+        if (sendsEvents()) {
+            done.events().forEach(this::send);
+        }
+        snapshots.executed(entry, machine());
+        divergence.keyed.own(done.index(), machine().fingerprint());
+        samples.executed(done.index(), done.effectiveNanos());
+        passed(done.index());
+    }
+
+    private void passed(long index) {
+        refreshSoon();
+        applied = index;
+        stateBytes = machine().stateBytes();
+        clusterNanos = machine().effectiveNanos();
+        noteEnd();
+        while (!reads.isEmpty() && reads.firstKey() <= applied) {
+            reads.pollFirstEntry().getValue().forEach(this::answer);
+        }
+        List<AwaitedState> waiting = freezes.remove(applied);
+        if (waiting != null) {
+            FrozenGroup frozen = freeze();
+            waiting.forEach(then -> then.complete(frozen));
+        }
+    }
+
+    /** The next epoch may write at once, so no read that this one has confirmed is answered from here on. */
+    private void noteEnd() {
+        EpochEnd end = machine().end();
+        if (end != null && !ended) {
+            ended = true;
+            refuseReads();
+            listener.ended(
+                    end.handover(
+                            context.groupContext(), snapshots.last(), machine().effectiveNanos()),
+                    end.next());
+        }
+    }
+
+    private void refuseReads() {
+        reads.values().forEach(queries -> queries.forEach(this::refuse));
+        reads.clear();
+    }
+
+    private void refuse(PendingReads.Read query) {
+        query.answer(noAnswer(query, ErrorCode.NOT_LEADER, "the configuration is changing"));
+    }
+
+    /**
+     * Stops once everything handed over before is executed. With {@code keepsState}, that must have ended the epoch,
+     * and {@code then} gets the state; otherwise null.
+     */
+    public void leave(boolean keepsState, Consumer<@Nullable EndedState> then) {
+        onLoop(() -> {
+            Invariant.check(ended || !keepsState, "the certified last entry has not ended the epoch here");
+            if (!keepsState && standing.outvoted()) {
+                snapshots.keepAside(machine());
+            }
+            EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
+            refuseReads();
+            freezes.values().forEach(waiting -> waiting.forEach(each -> each.complete(null)));
+            freezes.clear();
+            left = true;
+            machine = null;
+            stop();
+            then.accept(state);
+        });
+    }
+
+    private void reply(BundleResult result, long index) {
+        Routes.Route route = routes.of(new SessionKey(result.session(), result.clientKey()));
+        if (route == null || standing.outvoted()) {
+            return;
+        }
+        for (BundleResult part : result.parts(mostReplyBytes())) {
+            route.connection().send(frames.replies(part, index, listener.role().leader()));
+        }
+        if (sendsEvents() && result.error() == null && route.greet()) {
+            // A reconnected client may have missed events that were sent over its old connection.
+            for (SessionEvents events : machine().unacknowledgedEvents(result.session())) {
+                route.connection().send(frames.events(events));
+            }
+        }
+    }
+
+    /** Beside the results a frame holds a header. */
+    private int mostReplyBytes() {
+        return context.limits().peerFrameBytes() - HEADER_BYTES;
+    }
+
+    private boolean sendsEvents() {
+        return !standing.outvoted()
+                && (context.everyMember() || listener.role().role().leads());
+    }
+
+    private void send(SessionEvents events) {
+        Routes.Route route = routes.of(new SessionKey(events.session(), events.clientKey()));
+        if (route != null) {
+            route.connection().send(frames.events(events));
+        }
+    }
+
+    private void answer(PendingReads.Read query) {
+        refreshSoon();
+        if (standing.outvoted()) {
+            query.answer(
+                    noAnswer(query, ErrorCode.NOT_LEADER, "the state of this member differs from that of a quorum"));
+            return;
+        }
+        if (slowQueries.isRepeated(query)) {
+            query.answer(noAnswer(query, ErrorCode.REPLY_DROPPED, "this query was answered before"));
+            return;
+        }
+        long began = clock.monotonicNanos();
+        Frame reply;
+        try {
+            Bytes answer = machine().query(query.query());
+            reply = answer.length() <= mostReplyBytes()
+                    ? frames.answer(query.id(), machine().appliedIndex(), answer)
+                    : noAnswer(
+                            query,
+                            ErrorCode.REPLY_DROPPED,
+                            BundleResult.tooLarge("the answer", answer.length(), mostReplyBytes()));
+        } catch (CancellationException e) {
+            throw e;
+        } catch (IllegalStateException e) {
+            reply = noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
+        }
+        slowQueries.took(query, clock.monotonicNanos() - began);
+        query.answer(reply);
+    }
+
+    private Frame noAnswer(PendingReads.Read query, ErrorCode code, String why) {
+        return frames.noAnswer(query.id(), new ClientFrames.Refusal(code, why));
+    }
+
+    private void onLoop(Runnable task) {
+        loop.execute(guarded(task));
+    }
+
+    /** For requests of other threads, which may still reach a replica that has left its epoch. */
+    private void onLoopOr(Runnable afterLeaving, Runnable task) {
+        loop.execute(() -> (left ? afterLeaving : guarded(task)).run());
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
+            if (stopped) {
+                return;
+            }
+            long began = clock.monotonicNanos();
+            try {
+                task.run();
+            } catch (Throwable e) {
+                if (!(stopped && e instanceof CancellationException)) {
+                    stopped = true;
+                    listener.failed(Thrown.printable(e));
+                }
+            }
+            pauses.since(began);
+        };
+    }
+
+    /** Also interrupts a call of the user's machine, so that the node can close. */
+    public void stop() {
+        stopped = true;
+        blocking.stop();
+        snapshots.stop();
+        hasher.views().stop();
+        calls.cancel();
+    }
+
+    public long stateBytes() {
+        return stateBytes;
+    }
+
+    /** Heap that only the frozen state of an unfinished snapshot holds, by estimate. */
+    long retainedBytes() {
+        return snapshots.writer.retainedBytes();
+    }
+
+    /** Writes the rest of the current snapshot without pauses. */
+    void hurrySnapshot() {
+        snapshots.writer.hurry();
+    }
+
+    /** Whether a change has ended the epoch. */
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    /** Of the last executed batch. */
+    public long clusterNanos() {
+        return clusterNanos;
+    }
+
+    /** The last index executed. */
+    public long applied() {
+        return applied;
+    }
+
+    /** The metrics of the state machine, about a second old. */
+    public SortedMap<String, Long> metrics() {
+        return metrics;
+    }
+}

@@ -1,0 +1,58 @@
+package io.concordat.engine.internal.apply;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.engine.internal.context.ReplicaContext;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds committed entries back while an unfinished snapshot retains too much heap. Its frozen state keeps every value
+ * that commands overwrite meanwhile, so a full state could need twice its limit. The protocol bounds what waits here.
+ * Confined to the loop.
+ */
+public final class ApplyGate {
+    public final Applier applier;
+    private final long mostRetained;
+    private final long stateLimit;
+    private final List<List<LogEntry>> held = new ArrayList<>();
+    private boolean closed;
+
+    public ApplyGate(ReplicaContext context, Applier applier) {
+        this.applier = applier;
+        this.stateLimit =
+                GroupLimits.of(context.setup().settings(), context.groupId()).state();
+        // The protocol uses the other half for entries.
+        this.mostRetained = context.limits().entryCacheBytes() / 2
+                + context.setup().facts().spareHeapBytes()
+                        / context.setup().groups().size();
+    }
+
+    public void apply(List<LogEntry> entries) {
+        held.add(entries);
+        releaseIfRoom();
+    }
+
+    /** While {@code holds}, only {@link #release} lets entries pass. */
+    public void hold(boolean holds) {
+        closed = holds;
+        releaseIfRoom();
+    }
+
+    public void releaseIfRoom() {
+        if (closed) {
+            return;
+        }
+        if (applier.retainedBytes() <= mostRetained + Math.max(0, stateLimit - applier.stateBytes())) {
+            release();
+        } else {
+            applier.hurrySnapshot();
+        }
+    }
+
+    /** Also needed before work that must follow all committed entries. */
+    public void release() {
+        held.forEach(applier::apply);
+        held.clear();
+    }
+}

@@ -1,0 +1,205 @@
+package io.concordat.engine.internal.apply;
+
+import io.concordat.api.Condition;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
+import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.Fingerprint;
+import io.concordat.engine.internal.context.Outvoted;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports that the states of the members differ. It needs no quorum and no new batch: each member sends its newest
+ * {@link Fingerprint} to all others in every round.
+ *
+ * <p>A member is <em>outvoted</em> if a quorum of voters has one other state; {@code StateRepair} acts on that. Without
+ * such a quorum the members can only report the difference.
+ *
+ * <p>Among trusted members, one that sees a difference stays ready only if a majority has its state. Among Byzantine
+ * ones, f peers may claim anything, so it takes f+1 differences.
+ */
+public final class DivergenceWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(DivergenceWatch.class);
+    private static final int KEPT_BATCHES = 2_048;
+    private static final int KEPT_SAMPLES = 128;
+    /** The peer that differs may be the first to report; the others get so many rounds to confirm the own state. */
+    private static final int CONFIRMING_ROUNDS = 3;
+
+    /** The size of the log stays bounded when a difference comes and goes. */
+    private static final int QUIET_ROUNDS = 60;
+
+    /** A sleeping group takes part in one of so many rounds. */
+    private static final int ROUNDS_ASLEEP = 30;
+
+    final StateComparison keyed;
+    final StateComparison structure;
+    private final String group;
+    private final List<Integer> others;
+
+    /** The voters other than this member. Only their states count. */
+    private final List<Integer> peers;
+
+    private final boolean votes;
+    private final int quorum;
+    private final boolean byzantine;
+    private final Conditions conditions;
+    private long round;
+    private long newestAtRound;
+    private long calmRounds;
+    private long unconfirmedRounds;
+    private long nextError;
+    private long nextWarning;
+    private volatile boolean disputed;
+
+    DivergenceWatch(String group, int self, Roster roster, boolean byzantine, Conditions conditions) {
+        this.group = group;
+        this.others = roster.members().stream()
+                .map(ClusterMember::node)
+                .filter(node -> node != self && roster.member(self).isPresent())
+                .toList();
+        this.peers =
+                others.stream().filter(node -> roster.voter(node).isPresent()).toList();
+        this.votes = roster.voter(self).isPresent();
+        this.quorum = roster.quorum();
+        this.byzantine = byzantine;
+        this.conditions = conditions;
+        this.keyed = new StateComparison(Fingerprint.KEYED_STATE, KEPT_BATCHES, others);
+        this.structure = new StateComparison(Fingerprint.OWN_STRUCTURE, KEPT_SAMPLES, others);
+    }
+
+    boolean alone() {
+        return others.isEmpty();
+    }
+
+    /** The voters other than this member. */
+    public List<Integer> voters() {
+        return peers;
+    }
+
+    /** Null unless a quorum of voters has one other state. */
+    public @Nullable Outvoted outvoted() {
+        Outvoted found = keyed.outvotedBy(peers, quorum);
+        return found == null ? structure.outvotedBy(peers, quorum) : found;
+    }
+
+    /** Whether one of {@code nodes} had another state at the last comparison. */
+    public boolean differsFromAny(List<Integer> nodes) {
+        return Stream.of(keyed, structure)
+                .anyMatch(part -> !Collections.disjoint(part.differing().keySet(), nodes));
+    }
+
+    /** Whether a quorum, which may include this member, had its state at {@code index} or later. */
+    public boolean confirmedFrom(long index) {
+        return keyed.newestIndex() >= index
+                && Stream.of(keyed, structure)
+                        .filter(StateComparison::exists)
+                        .allMatch(part -> (votes ? 1 : 0) + part.agreeingFrom(index, peers) >= quorum);
+    }
+
+    /**
+     * Whether a running voter differs, and no majority has confirmed the state here. A copy of it would then decide
+     * which state has the majority. Under PBFT no single member is believed anyway. Any thread.
+     */
+    public boolean disputed() {
+        return disputed;
+    }
+
+    /** The state was replaced by that at {@code index}. */
+    void restored(long index, long fingerprint) {
+        structure.restored(index);
+        keyed.restored(index);
+        keyed.own(index, fingerprint);
+    }
+
+    /** Any thread. */
+    public void received(int from, Fingerprint theirs) {
+        (theirs.part() == Fingerprint.KEYED_STATE ? keyed : structure).received(from, theirs);
+    }
+
+    /** For a sleeping group: whether this round is needless, because earlier ones have sent the same fingerprints. */
+    public boolean skipsRound() {
+        boolean skips = calmRounds > CONFIRMING_ROUNDS
+                && (round + 1) % ROUNDS_ASLEEP != 0
+                && newest() == newestAtRound
+                && keyed.differing().isEmpty()
+                && structure.differing().isEmpty();
+        round += skips ? 1 : 0;
+        return skips;
+    }
+
+    private long newest() {
+        return keyed.newestIndex() + structure.newestIndex();
+    }
+
+    /** Once a second, on the replica's loop. {@code inRepair}: {@code StateRepair} reports the condition. */
+    public void round(BiConsumer<Integer, Fingerprint> send, boolean inRepair) {
+        round++;
+        long newest = newest();
+        int majority = (peers.size() + 1) / 2 + 1;
+        SortedMap<Integer, Long> differing = new TreeMap<>();
+        boolean confirmed = true;
+        boolean lately = false;
+        for (StateComparison part : List.of(structure, keyed)) {
+            SortedMap<Integer, Long> found = part.differing();
+            found.keySet().retainAll(peers);
+            // An outvoted member must not dispute the state of the few that are left of the quorum.
+            if (!inRepair || found.isEmpty() || found.size() >= quorum) {
+                others.forEach(peer -> part.toSend(peer).forEach(own -> send.accept(peer, own)));
+            }
+            lately |= part.roundFindsDifference(peers);
+            differing.putAll(found);
+            confirmed &= found.isEmpty() || 1 + part.agreeingFrom(Collections.max(found.values()), peers) >= majority;
+        }
+        calmRounds = newest == newestAtRound && differing.isEmpty() ? calmRounds + 1 : 0;
+        newestAtRound = newest;
+        unconfirmedRounds = confirmed ? 0 : unconfirmedRounds + 1;
+        disputed = !byzantine && lately && !confirmed;
+        if (inRepair) {
+            return;
+        }
+        boolean suspect = byzantine
+                ? differing.size() > peers.size() / 3
+                : peers.size() + 1 - differing.size() < majority || unconfirmedRounds > CONFIRMING_ROUNDS;
+        if (suspect && votes) {
+            alarm(describe(differing));
+            return;
+        }
+        conditions.clear(Condition.STATES_DIFFER);
+        if (!differing.isEmpty() && round >= nextWarning) {
+            nextWarning = round + QUIET_ROUNDS;
+            LOG.warn(
+                    "group {}: {}. Too few members differ to doubt the state here. `concordat status` shows"
+                            + " `differedAt` for a member that has repaired itself.",
+                    group,
+                    describe(differing));
+        }
+    }
+
+    private static String describe(SortedMap<Integer, Long> differing) {
+        return "the state differs from that of "
+                + (differing.size() == 1 ? "node " + differing.firstKey() : "nodes " + differing.keySet())
+                + ", found at index " + Collections.min(differing.values());
+    }
+
+    private void alarm(String difference) {
+        if (round >= nextError) {
+            nextError = round + QUIET_ROUNDS;
+            LOG.error(
+                    "group {}: REPLICAS HAVE DIVERGED: {}. Clients may get different answers, and this member is not"
+                            + " ready. The state machine is not deterministic (wall clock, random numbers, hash order,"
+                            + " locale), or members run different code. Correct that, then see \"Differing states\" in"
+                            + " docs/use/embed.md.",
+                    group,
+                    difference);
+        }
+        conditions.raise(Condition.STATES_DIFFER, difference);
+    }
+}

@@ -1,0 +1,237 @@
+package io.concordat.engine.internal.apply;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.config.Membership;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotSchedule;
+import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.SnapshotWriter;
+import io.concordat.engine.internal.snapshot.SnapshotWriter.WriteJob;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a snapshot where one is due or requested, unless the previous one is still being written. Confined to the
+ * applying loop.
+ */
+final class DueSnapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(DueSnapshots.class);
+    private static final long BASE_AGAIN_NANOS = 1_000_000_000;
+
+    private final SnapshotStore store;
+    private final String group;
+    private final int groupId;
+    private final SnapshotSchedule schedule;
+    private final Loop loop;
+    private final long epochBoundary;
+
+    /** The base of this epoch until it is written. No later snapshot is taken before, or the log could lose it. */
+    private volatile @Nullable EndedState base;
+
+    final SnapshotWriter writer;
+    private final Membership genesis;
+    private final boolean used;
+    private final int stride;
+    private final Consumer<Event> ended;
+    final ViewThread views;
+    private LogTail last = LogTail.EMPTY;
+    private long requestedAt;
+    private long takenAt;
+    /** The newest snapshot lacks writes that {@code open} has made, so another member must not start from it. */
+    private boolean outdated;
+
+    private volatile boolean ownStructure;
+
+    /** {@code ended} gets the outcome of each snapshot, on any thread. */
+    DueSnapshots(ReplicaContext context, Consumer<Event> ended) {
+        HostSetup setup = context.setup();
+        this.store = context.store();
+        this.groupId = context.groupId();
+        this.group = context.group().name();
+        this.stride = setup.protocol().snapshotStride(setup.settings());
+        this.schedule = new SnapshotSchedule(setup.settings(), stride, Pace.NONE);
+        this.views = new ViewThread(context, "snapshot");
+        this.writer = new SnapshotWriter(
+                context.store(),
+                task -> (ownStructure ? views : context.pool()).execute(task),
+                context.readLoop(),
+                setup.runtime().clock(),
+                setup.settings(),
+                this::written);
+        this.loop = context.parts().loop("apply");
+        this.epochBoundary = context.boundary().index();
+        this.genesis = setup.genesis().withoutClients();
+        this.used = setup.protocol().compacts();
+        this.ended = ended;
+    }
+
+    /** The protocol does not hear of the base: its log begins there anyway. In the pool. */
+    private void written(Event outcome) {
+        if (outcome instanceof Event.SnapshotReady ready && ready.mark().index() == epochBoundary) {
+            base = null;
+        } else if (base != null) {
+            loop.schedule(BASE_AGAIN_NANOS, this::writeBase);
+        } else {
+            ended.accept(outcome);
+        }
+    }
+
+    /** The epoch continues from {@code state}, which becomes its base. */
+    void carried(EndedState state, boolean changedByOpen) {
+        outdated = changedByOpen;
+        last = state.last();
+        base = state;
+        loop.execute(this::writeBase);
+    }
+
+    private void writeBase() {
+        EndedState state = base;
+        if (state != null) {
+            ownStructure = state.frozen().own() != null;
+            writer.take(state.frozen().guardedBy(views.calls()), state.metadata());
+        }
+    }
+
+    /** The last entry that the state contains. */
+    LogTail last() {
+        return last;
+    }
+
+    private boolean ready(boolean urgent) {
+        return base == null && writer.ready(urgent);
+    }
+
+    private void refuse(String reason) {
+        ended.accept(new Event.SnapshotRefused(reason));
+    }
+
+    /** {@code machine} has just executed {@code entry}. */
+    void executed(LogEntry entry, GroupMachine machine) {
+        writer.overwritten(machine.takeOverwrittenBytes());
+        last = new LogTail(entry.term(), entry.index(), entry.hash());
+        if (machine.end() != null) {
+            return; // the next epoch writes this state as its base
+        }
+        boolean due = schedule.executed(entry, machine.keyed()) || (outdated && entry.index() % stride == 0);
+        boolean requested = entry.index() == requestedAt;
+        if (requested && !ready(true)) {
+            refuse("the previous snapshot is still being written, or none can be");
+        } else if (requested || (due && used && ready(false))) {
+            take(machine);
+        }
+    }
+
+    /** Takes a snapshot after the entry at {@code index}. */
+    void takeAt(long index) {
+        if (index <= last.index()) {
+            refuse("its index has passed");
+        } else {
+            requestedAt = index;
+        }
+    }
+
+    /** Takes a snapshot or refuses it; returns false while the previous one is being written. */
+    boolean takeNow(GroupMachine machine) {
+        if (!used) {
+            refuse("the protocol makes no use of snapshots");
+        } else if (writer.hasStopped()) {
+            refuse("the node is stopping");
+        } else if (last.index() <= epochBoundary) {
+            refuse("nothing has been executed yet");
+        } else if (machine.end() != null) {
+            refuse("the configuration is changing");
+        } else if (ready(true)) {
+            take(machine);
+        } else if (writer.ready(true)) {
+            refuse("the state at the last change of the configuration could not be written yet");
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void take(GroupMachine machine) {
+        FrozenGroup frozen;
+        try {
+            frozen = machine.freezeDurably();
+        } catch (MachineFailure e) {
+            refuse(String.valueOf(e.getMessage()));
+            return;
+        }
+        ownStructure = frozen.own() != null;
+        outdated = false;
+        takenAt = last.index();
+        writer.take(frozen.guardedBy(views.calls()), metadata(machine));
+    }
+
+    private WriteJob.Metadata metadata(GroupMachine machine) {
+        Membership known = machine.membership();
+        return new WriteJob.Metadata(last.term(), last.hash(), known == null ? genesis : known, schedule.pace());
+    }
+
+    /** {@code machine} has executed {@code entry} a second time, after a repair. No snapshot is taken on the way. */
+    void repeated(LogEntry entry, GroupMachine machine) {
+        machine.takeOverwrittenBytes();
+        last = new LogTail(entry.term(), entry.index(), entry.hash());
+        schedule.executed(entry, machine.keyed());
+    }
+
+    /** Writes a state that is about to be replaced. Blocks. A full disk must not prevent the repair. */
+    void keepAside(GroupMachine machine) {
+        if (last.index() == 0) {
+            return;
+        }
+        try {
+            SnapshotWriter.writeAside(store, machine.freezeDurably().guardedBy(views.calls()), metadata(machine));
+            LOG.warn(
+                    "group {}: the differing state at index {} is kept aside as {} in data/snapshots/{}",
+                    group,
+                    last.index(),
+                    store.asideFile(),
+                    groupId);
+        } catch (IOException | MachineFailure | UncheckedIOException e) {
+            LOG.error("group {}: the differing state cannot be kept aside: {}", group, e.getMessage());
+        }
+    }
+
+    /** The index of the newest snapshot here, written or begun, other than {@code fetched}; 0 for none. */
+    long newestOther(@Nullable SnapshotId fetched) {
+        return store.manifests().stream()
+                .filter(each -> !each.id().equals(fetched))
+                .mapToLong(Manifest::index)
+                .reduce(takenAt, Math::max);
+    }
+
+    void breakOff() {
+        base = null;
+        writer.breakOff();
+    }
+
+    /** Any thread. */
+    void stop() {
+        base = null;
+        writer.stop();
+        views.stop();
+    }
+
+    void restored(Manifest from, boolean changedByOpen) {
+        outdated = changedByOpen;
+        last = from.id().position();
+        schedule.restored(from.pace());
+    }
+}

@@ -1,0 +1,33 @@
+package io.concordat.engine.internal.apply;
+
+import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.transport.Transport.ClientConnection;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The newest slow queries that were answered. A client repeats its query while it runs, and each copy would hold up the
+ * group as long again. Confined to the applying loop.
+ */
+final class SlowQueries {
+    private static final long SLOW_NANOS = 1_000_000_000;
+    private static final int KEPT = 64;
+
+    private final Deque<Request> answered = new ArrayDeque<>();
+
+    private record Request(ClientConnection from, long id) {}
+
+    void took(PendingReads.Read query, long nanos) {
+        if (nanos >= SLOW_NANOS) {
+            if (answered.size() == KEPT) {
+                answered.removeFirst();
+            }
+            answered.addLast(new Request(query.from(), query.id()));
+        }
+    }
+
+    /** Whether its answer was sent over the same connection before. */
+    boolean isRepeated(PendingReads.Read query) {
+        return !answered.isEmpty() && answered.contains(new Request(query.from(), query.id()));
+    }
+}

@@ -1,0 +1,170 @@
+package io.concordat.engine.internal.context;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.execution.BundleResult;
+import io.concordat.engine.internal.execution.Sessions.SessionEvents;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.AdminRequest;
+import io.concordat.transport.Frame;
+import io.concordat.transport.wire.ClientWire;
+import io.concordat.transport.wire.ClientWire.AdminReply;
+import io.concordat.transport.wire.ClientWire.Events;
+import io.concordat.transport.wire.ClientWire.QueryReply;
+import io.concordat.transport.wire.ClientWire.Replies;
+import java.util.List;
+
+/** The frames that one group sends to clients in one epoch. Thread-safe. */
+public final class ClientFrames {
+    private final int group;
+    private final long epoch;
+    private volatile long refusingIn;
+
+    public ClientFrames(int group, long epoch) {
+        this.group = group;
+        this.epoch = epoch;
+        this.refusingIn = epoch;
+    }
+
+    /** Refusals name the epoch in which to try again. Results still name the one that has executed them. */
+    public void leftFor(long next) {
+        refusingIn = next;
+    }
+
+    /** {@code leader}: 0 while unknown. */
+    public Frame replies(BundleResult result, long index, int leader) {
+        Replies.Builder header = header(result.session(), result.kind())
+                .setFirstNumber(result.firstNumber())
+                .setCount(result.count())
+                .setLeader(leader)
+                .setIndex(index)
+                .setEpoch(epoch);
+        ErrorCode error = result.error();
+        if (error != null) {
+            header.setError(error.name()).setMessage(result.message());
+        }
+        return Frame.of(Frame.Kind.REPLIES, group, bytes(header.build()), result.results());
+    }
+
+    private static Replies.Builder header(Bytes session, Bundle.Kind kind) {
+        return Replies.newBuilder().setSession(wrap(session)).setKind(kind.ordinal());
+    }
+
+    /** Why a bundle has no results. */
+    public record Refusal(ErrorCode error, String message, int leader, boolean nothingHappened, int retryAfterMillis) {
+        /** Nothing happened, and the leader is not to blame. */
+        public Refusal(ErrorCode error, String message) {
+            this(error, message, 0, true, 0);
+        }
+
+        /** Without a hint when to retry. */
+        public Refusal(ErrorCode error, String message, int leader, boolean nothingHappened) {
+            this(error, message, leader, nothingHappened, 0);
+        }
+    }
+
+    public Frame refused(Bundle bundle, Refusal why) {
+        Replies header = header(bundle.session(), bundle.kind())
+                .setFirstNumber(bundle.firstNumber())
+                .setCount(bundle.count())
+                .setError(why.error().name())
+                .setMessage(why.message())
+                .setLeader(why.leader())
+                .setNothingHappened(why.nothingHappened())
+                .setRetryAfterMillis(why.retryAfterMillis())
+                .setEpoch(refusingIn)
+                .build();
+        return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
+    }
+
+    /** For a session that may wait for events: only a leader sends them, and this node does not lead any longer. */
+    public Frame notLeader(Bytes session, int leader) {
+        Replies header = header(session, Bundle.Kind.KEEP_ALIVE)
+                .setError(ErrorCode.NOT_LEADER.name())
+                .setLeader(leader)
+                .setNothingHappened(true)
+                .setEpoch(refusingIn)
+                .build();
+        return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
+    }
+
+    public Frame sessionEnded(Bytes session) {
+        Replies header = header(session, Bundle.Kind.KEEP_ALIVE)
+                .setError(ErrorCode.SESSION_UNKNOWN.name())
+                .setMessage("the session has ended")
+                .setEpoch(epoch)
+                .build();
+        return Frame.of(Frame.Kind.REPLIES, group, bytes(header), Bytes.EMPTY);
+    }
+
+    public Frame answer(long id, long index, Bytes answer) {
+        QueryReply header = QueryReply.newBuilder()
+                .setId(id)
+                .setIndex(index)
+                .setEpoch(epoch)
+                .build();
+        return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), answer);
+    }
+
+    public Frame noAnswer(long id, Refusal why) {
+        QueryReply header = QueryReply.newBuilder()
+                .setId(id)
+                .setError(why.error().name())
+                .setMessage(why.message())
+                .setLeader(why.leader())
+                .setRetryAfterMillis(why.retryAfterMillis())
+                .setEpoch(refusingIn)
+                .build();
+        return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), Bytes.EMPTY);
+    }
+
+    /** Decodes an administrator's request. */
+    public static AdminRequest adminRequest(ClientWire.AdminRequest asked) throws MalformedException {
+        return switch (asked.getOperation()) {
+            case 1 -> new AdminRequest.TransferLeadership(asked.getNode());
+            case 2 -> new AdminRequest.TakeSnapshot();
+            default -> throw new MalformedException("unknown operation " + asked.getOperation());
+        };
+    }
+
+    public Frame adminReply(long id, int leader, AdminRequest.Outcome outcome) {
+        AdminReply.Builder header = AdminReply.newBuilder().setId(id).setEpoch(refusingIn);
+        if (outcome instanceof AdminRequest.Outcome.Leads leads) {
+            header.setLeader(leads.leader()).setTerm(leads.term());
+        } else if (outcome instanceof AdminRequest.Outcome.SnapshotTaken taken) {
+            header.setIndex(taken.index());
+        } else if (outcome instanceof AdminRequest.Outcome.Refused refused) {
+            header.setError(refused.code().name()).setMessage(refused.message()).setLeader(leader);
+        } else {
+            throw new IllegalArgumentException("unknown kind: " + outcome.getClass());
+        }
+        return Frame.of(Frame.Kind.ADMIN_REPLY, group, bytes(header.build()), Bytes.EMPTY);
+    }
+
+    public Frame events(SessionEvents events) {
+        List<Bytes> list = events.events();
+        ByteWriter payload =
+                new ByteWriter(list.stream().mapToInt(e -> 4 + e.length()).sum());
+        list.forEach(payload::sized);
+        Events header = Events.newBuilder()
+                .setSession(wrap(events.session()))
+                .setFirstNumber(events.firstNumber())
+                .setCount(list.size())
+                .setEpoch(epoch)
+                .build();
+        return Frame.of(Frame.Kind.EVENTS, group, bytes(header), payload.toBytes());
+    }
+
+    public static ByteString wrap(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+    }
+
+    public static Bytes bytes(MessageLite message) {
+        return Bytes.wrap(message.toByteArray());
+    }
+}

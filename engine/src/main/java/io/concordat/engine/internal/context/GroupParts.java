@@ -1,0 +1,77 @@
+package io.concordat.engine.internal.context;
+
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.peers.PeerTraffic;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The parts of one group at one node that outlast its epochs. */
+public final class GroupParts {
+    public final NodeParts node;
+    public final int id;
+    public final String name;
+    public final RecordLog log;
+    public final Loop loop;
+    public final Conditions conditions = new Conditions();
+    public final GroupCounters counters = new GroupCounters();
+    public final PeerTraffic peers;
+    public final KeptSnapshots snapshots;
+    public final FirstEpochPeers firstPeers;
+    public final StateStanding standing;
+    public final RepairPauses repairPauses = new RepairPauses();
+
+    /** Called after each change of role, term, leader or readiness. They must not block. */
+    public final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();
+
+    private final Map<String, Loop> loops = new TreeMap<>();
+
+    public GroupParts(NodeParts node, OpenedGroup opened) {
+        this.node = node;
+        this.id = opened.definition().id();
+        this.name = opened.definition().name();
+        this.log = opened.log().log();
+        this.loop = node.shared().protocolLoop(id, "group-" + name);
+        this.peers = new PeerTraffic(node, opened.known());
+        this.standing = new StateStanding(node, id);
+        this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
+        this.snapshots =
+                new KeptSnapshots(node, opened, loop, (to, message) -> loop.execute(() -> peers.send(to, message)));
+        snapshots.store.importOn(task -> loop("store").execute(task));
+        snapshots.store.fetchWithin(node.shared().pieces);
+        conditions.onReadinessChange(this::roleChanged);
+    }
+
+    /** For calls of the state machine: one loop for each purpose, made at its first use. */
+    public synchronized Loop loop(String purpose) {
+        return loops.computeIfAbsent(purpose, same -> node.shared().machineLoop(id, purpose + "-" + name));
+    }
+
+    /**
+     * Whether the group does less while it is idle. The first one does not: it decides changes, and a node with one
+     * group has nothing to save.
+     */
+    public boolean rests() {
+        return id != 0;
+    }
+
+    /**
+     * The delay of a periodic task, {@code periodNanos} at most. All groups that rest choose the same moments, so a
+     * thread wakes once for all of them, and their messages to a peer leave together.
+     */
+    public long untilNext(long periodNanos) {
+        return rests() ? periodNanos - Math.floorMod(node.now(), periodNanos) : periodNanos;
+    }
+
+    public void roleChanged() {
+        roleListeners.forEach(Runnable::run);
+    }
+
+    /** Stops the whole node. Any thread, any number of times. */
+    public void fail(String reason) {
+        peers.stop();
+        node.failed().accept("group " + name + ": " + reason);
+    }
+}

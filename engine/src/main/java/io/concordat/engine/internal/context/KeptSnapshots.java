@@ -1,0 +1,107 @@
+package io.concordat.engine.internal.context;
+
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.config.Settings;
+import io.concordat.engine.disk.KeyValueStore;
+import io.concordat.engine.internal.epoch.EntrySnapshot;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotServer;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.protocol.SnapshotMark;
+import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.HostRuntime;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the snapshots of a group and removes the old ones, over all epochs. Confined to the group's loop. */
+public final class KeptSnapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(KeptSnapshots.class);
+
+    public final SnapshotStore store;
+    public final SnapshotServer server;
+    public final RecentMarks marks;
+    private final Executor pool;
+    private volatile @Nullable SnapshotId forRepair;
+    private final Loop loop;
+    private final KeyValueStore log;
+    private final boolean startsWithMany;
+    private LogState latest;
+
+    private record LogState(long marked, long synced, EpochHistory entered) {}
+
+    KeptSnapshots(NodeParts node, OpenedGroup opened, Loop loop, SnapshotServer.Sender sender) {
+        HostRuntime runtime = node.setup().runtime();
+        SnapshotMark marked = opened.log().snapshot();
+        this.store = opened.store();
+        this.pool = runtime.pool();
+        this.server = new SnapshotServer(
+                store, pool, runtime.clock(), sender, rate(node.setup().settings()));
+        this.loop = loop;
+        this.log = node.setup().disk().store();
+        this.startsWithMany = store.manifests().size() > 2;
+        this.latest = new LogState(marked == null ? 0 : marked.index(), 0, opened.known());
+        this.marks = new RecentMarks(latest.marked());
+        if (marked != null) {
+            // The last process may have ended before it had freed everything.
+            reclaim(0);
+        }
+    }
+
+    /** Bytes per second of one transfer. */
+    public static long rate(Settings settings) {
+        return Math.max(1, LocalOverrides.applied(settings).bytes("snapshot.transfer-rate", "64MiB"));
+    }
+
+    /**
+     * The log is synced up to write {@code synced}, and marks the snapshot at {@code marked}. Frees what it no longer
+     * needs: some snapshots now, and the others when the end of the log cannot be lost any more.
+     */
+    public void prune(long marked, long synced, EpochHistory entered) {
+        latest = new LogState(marked, synced, entered);
+        removeOld(latest);
+        reclaim(synced);
+    }
+
+    /** Keeps the snapshot that a repair is about to load; null when the repair has ended. */
+    public void keepForRepair(@Nullable SnapshotId id) {
+        forRepair = id;
+    }
+
+    private void reclaim(long synced) {
+        log.reclaim(() -> loop.execute(() -> {
+            marks.settled(synced);
+            // At a start, the files of a damaged snapshot stay for the operator unless there is more to remove.
+            if (synced > 0 || startsWithMany) {
+                removeOld(latest);
+            }
+        }));
+    }
+
+    private void removeOld(LogState state) {
+        long oldest = marks.oldest(state.synced());
+        Set<SnapshotId> pinned = server.pinned();
+        EpochHistory history = state.entered();
+        pool.execute(() -> {
+            server.closeIdleStreams();
+            Optional.ofNullable(forRepair).ifPresent(pinned::add);
+            Manifest base = store.base(history.boundary(history.epoch()));
+            // Members that have missed the handover may need it.
+            if (base != null && !EntrySnapshot.mayBeLater(history)) {
+                pinned.add(base.id());
+            }
+            try {
+                store.pruneBefore(state.marked(), oldest, pinned);
+            } catch (IOException e) {
+                // The files only take space; the next compaction tries again.
+                LOG.warn("old snapshots could not be removed: {}", e.getMessage());
+            }
+        });
+    }
+}

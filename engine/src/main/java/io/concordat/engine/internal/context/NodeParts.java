@@ -1,0 +1,50 @@
+package io.concordat.engine.internal.context;
+
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.crypto.Signer;
+import io.concordat.crypto.Verifier;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.engine.internal.epoch.FixedEpoch;
+import io.concordat.engine.internal.log.LogWriter;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the groups of a node share.
+ *
+ * @param setup for the parts that are the same in all epochs
+ * @param readLoop for reading logs; it never calls users' code
+ * @param failed stops the whole node; any thread, any number of times
+ */
+public record NodeParts(
+        HostSetup setup,
+        EpochHost epochs,
+        LogWriter writer,
+        Loop readLoop,
+        PeerIncarnations incarnations,
+        CryptoCounters counters,
+        SharedByGroups shared,
+        Consumer<String> failed) {
+    /** Whether this node can leave epoch 0. */
+    public boolean changes() {
+        return !(epochs instanceof FixedEpoch);
+    }
+
+    public Verifier verifier() {
+        return counters.counting(setup.verifier());
+    }
+
+    public long now() {
+        return setup.runtime().clock().monotonicNanos();
+    }
+
+    /** This node's signer in {@code epoch}, or in the one before if it has just left; null if it has none. */
+    public @Nullable Signer signer(EpochHistory history, long epoch) {
+        Signer signer = history.memberAround(epoch, setup.self())
+                .map(own -> epochs.signer(own.key()))
+                .orElse(null);
+        return signer == null ? null : counters.counting(signer);
+    }
+}

@@ -1,0 +1,116 @@
+package io.concordat.engine.internal.context;
+
+import io.concordat.batch.GroupContext;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.Limits;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.internal.log.LogWriter;
+import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.util.concurrent.Executor;
+
+/**
+ * What a replica gets for its epoch.
+ *
+ * @param setup the members, settings, protocol and keys of this epoch
+ * @param history ends with this epoch
+ * @param opened the log as it was when the replica started
+ */
+public record ReplicaContext(
+        GroupParts parts,
+        HostSetup setup,
+        HostedGroup group,
+        EpochHistory history,
+        OpenedLog opened,
+        ClientFrames frames) {
+    public ReplicaContext(GroupParts parts, ReplicaStart start) {
+        this(
+                parts,
+                start.setup(),
+                start.group(),
+                start.history(),
+                start.log(),
+                new ClientFrames(parts.id, start.history().epoch()));
+    }
+
+    public GroupContext groupContext() {
+        return ReplicaStart.context(setup, group.id());
+    }
+
+    /** The last entry of the epoch before; {@link LogTail#EMPTY} in the first epoch of the group. */
+    public LogTail boundary() {
+        return history.boundary(history.epoch());
+    }
+
+    public boolean votes() {
+        return setup.genesis().contains(self());
+    }
+
+    /** Whether {@code peer} executes this epoch under the same rules. Those of later epochs are agreed. */
+    public boolean sharesRules(int peer) {
+        return history.epoch() > 0 || parts.firstPeers.sharesRules(peer);
+    }
+
+    /** Whether the entry at {@code index} shows that a quorum of this epoch works. The first one needs no quorum. */
+    public boolean settles(long index) {
+        return history.epoch() == 0 || index > boundary().index() + 1;
+    }
+
+    public SnapshotStore store() {
+        return parts.snapshots.store;
+    }
+
+    public LogWriter writer() {
+        return parts.node.writer();
+    }
+
+    public Loop readLoop() {
+        return parts.node.readLoop();
+    }
+
+    public PeerIncarnations incarnations() {
+        return parts.node.incarnations();
+    }
+
+    public CryptoCounters counters() {
+        return parts.node.counters();
+    }
+
+    public Conditions conditions() {
+        return parts.conditions;
+    }
+
+    public Limits limits() {
+        return setup.limits();
+    }
+
+    public Clock clock() {
+        return setup.runtime().clock();
+    }
+
+    public Executor pool() {
+        return setup.runtime().pool();
+    }
+
+    public int self() {
+        return setup.self();
+    }
+
+    public int groupId() {
+        return parts.id;
+    }
+
+    /** Whether clients ask every member, and not the leader alone. */
+    public boolean everyMember() {
+        return setup.protocol().replies().everyMember();
+    }
+
+    /** Stops the whole node. Any thread, any number of times. */
+    public void fail(String reason) {
+        parts.fail(reason);
+    }
+}

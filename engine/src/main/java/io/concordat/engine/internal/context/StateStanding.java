@@ -1,0 +1,175 @@
+package io.concordat.engine.internal.context;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.SnapshotFolder;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether the state of a group at this node can be trusted, and which of its snapshots. It outlasts epochs, and a file
+ * beside the snapshots keeps it over restarts. The file is written in the background: after a crash before that write,
+ * the members find the difference again. Thread-safe.
+ */
+public final class StateStanding {
+    private static final Logger LOG = LoggerFactory.getLogger(StateStanding.class);
+    private static final String FILE = "standing";
+    private static final String NEXT_FILE = "standing.next";
+    private static final Bytes TAG = Bytes.utf8("concordat/standing/1\n");
+    private static final int MOST_BYTES = 512;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final NodeParts node;
+    private final int group;
+    private volatile Facts facts;
+    private volatile Facts stored;
+
+    /**
+     * @param differsAt the newest index at which the state differed from that of a quorum; 0 for none
+     * @param cleanFrom earlier snapshots may hold that difference. {@link #NEVER} until a quorum confirms the state
+     * @param rightBase the index of a base that was found equal to that of the others; 0 for none
+     * @param quorum the voters that had the other state
+     */
+    private record Facts(long differsAt, long cleanFrom, long rightBase, List<Integer> quorum) {
+        static final Facts NONE = new Facts(0, 0, 0, List.of());
+
+        Bytes encode() {
+            Bytes content = new ByteWriter(MOST_BYTES)
+                    .raw(TAG)
+                    .u64(differsAt)
+                    .u64(cleanFrom)
+                    .u64(rightBase)
+                    .list(quorum, (voter, out) -> out.u32(voter))
+                    .toBytes();
+            return Bytes.concat(content, Hash.of(content).bytes());
+        }
+
+        static Facts decode(Bytes file) throws MalformedException {
+            ByteReader in = new ByteReader(file);
+            in.raw(TAG.length());
+            Facts read = new Facts(in.u64(), in.u64(), in.u64(), in.list(Integer.BYTES, ByteReader::u32));
+            if (!read.encode().equals(file)) {
+                throw new MalformedException("its checksum is wrong");
+            }
+            return read;
+        }
+    }
+
+    /** Blocks. */
+    StateStanding(NodeParts node, int group) {
+        this.node = node;
+        this.group = group;
+        this.stored = read(node.setup().disk(), group);
+        this.facts = stored;
+    }
+
+    /** Whether a stopped member would be outvoted after a start from its snapshot at {@code index}. Blocks. */
+    public static boolean wasOutvoted(Disk disk, int group, long index) {
+        return index < read(disk, group).cleanFrom();
+    }
+
+    private static Facts read(Disk disk, int group) {
+        try {
+            return Facts.decode(disk.snapshots(group).read(FILE, MOST_BYTES));
+        } catch (NoSuchFileException e) {
+            return Facts.NONE;
+        } catch (IOException | MalformedException e) {
+            LOG.warn(
+                    "group {}: the file '{}' cannot be read ({}), so a quorum must confirm the state",
+                    group,
+                    FILE,
+                    e.getMessage());
+            return new Facts(1, NEVER, 0, List.of());
+        }
+    }
+
+    /** A replica begins with the state at {@code index}. */
+    public synchronized void begins(long index) {
+        if (index < facts.cleanFrom()) {
+            outvoted(new Outvoted(facts.quorum(), facts.differsAt()));
+        }
+    }
+
+    /** Whether the state has differed from that of a quorum, and no quorum has confirmed it since. */
+    public boolean outvoted() {
+        return facts.cleanFrom() == NEVER;
+    }
+
+    /** The newest index at which the state differed from that of a quorum; 0 for none. */
+    public long differsAt() {
+        return facts.differsAt();
+    }
+
+    /** Earlier snapshots may hold a difference. */
+    public long cleanFrom() {
+        return facts.cleanFrom();
+    }
+
+    /** Whether others may get the snapshot at {@code index}. */
+    public boolean vouchesFor(long index) {
+        Facts now = facts;
+        return !outvoted() && (index >= now.cleanFrom() || index == now.rightBase());
+    }
+
+    /** The voters that have last outvoted this member. */
+    public List<Integer> quorum() {
+        return facts.quorum();
+    }
+
+    public synchronized void outvoted(Outvoted found) {
+        facts = new Facts(Math.max(found.index(), facts.differsAt()), NEVER, facts.rightBase(), found.by());
+    }
+
+    public synchronized void baseIsRight(long index) {
+        facts = new Facts(facts.differsAt(), facts.cleanFrom(), index, facts.quorum());
+    }
+
+    /**
+     * A quorum has had the present state at {@code index} or later. Returns false if a later difference is known by
+     * now.
+     *
+     * @param newestSnapshot the newest one that may have been taken of a differing state
+     */
+    public synchronized boolean confirmed(long index, long newestSnapshot) {
+        boolean current = outvoted() && index >= facts.differsAt();
+        if (current) {
+            facts = new Facts(
+                    facts.differsAt(),
+                    Math.max(facts.differsAt(), newestSnapshot + 1),
+                    facts.rightBase(),
+                    facts.quorum());
+        }
+        return current;
+    }
+
+    /** Writes the file if it is outdated. Called regularly, so a failed write is repeated. */
+    public void store() {
+        if (!facts.equals(stored)) {
+            node.readLoop().execute(this::write);
+        }
+    }
+
+    private void write() {
+        Facts now = facts;
+        if (now.equals(stored)) {
+            return;
+        }
+        try {
+            SnapshotFolder folder = node.setup().disk().snapshots(group);
+            folder.write(NEXT_FILE, now.encode());
+            folder.sync(NEXT_FILE);
+            folder.rename(NEXT_FILE, FILE);
+            folder.syncNames();
+            stored = now;
+        } catch (IOException e) {
+            LOG.debug("group {}: the file '{}' is written later: {}", group, FILE, e.getMessage());
+        }
+    }
+}

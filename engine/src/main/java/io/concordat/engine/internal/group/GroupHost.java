@@ -1,0 +1,439 @@
+package io.concordat.engine.internal.group;
+
+import io.concordat.api.Condition;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.MemberNames;
+import io.concordat.config.Membership;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.Fingerprint;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.KeptSnapshots;
+import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.OpenedGroup;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.epoch.EpochExchange;
+import io.concordat.engine.internal.epoch.EpochLinks;
+import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.log.Watermark;
+import io.concordat.engine.internal.replica.CatchUpServer;
+import io.concordat.engine.internal.replica.Replica;
+import io.concordat.engine.internal.snapshot.SnapshotMessage;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Message;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport;
+import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.Transport.Lane;
+import io.concordat.transport.Transport.PeerReceiver.Flow;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one group at a node, from epoch to epoch. A {@link Replica} lives for one epoch: {@link EpochEnding} ends it,
+ * {@link EpochCatchUp} gets the state for the next one, and {@link EpochEntry} starts that. Methods that are not
+ * private are for any thread; the rest is confined to the group's loop.
+ */
+public final class GroupHost {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
+    private static final long BUSY_TICK_NANOS = 100_000_000;
+    private static final long IDLE_TICK_NANOS = 500_000_000;
+
+    public final GroupParts parts;
+    public final CurrentReplica current;
+    public final EpochEntry entry;
+    private final Owner owner;
+    private final Links links = new Links();
+    private final EpochExchange exchange;
+    private final EpochCatchUp catchUp;
+    private final CatchUpServer server;
+    private final CompletableFuture<Void> replayed = new CompletableFuture<>();
+    private @Nullable EpochEnding ending;
+    private Loop.@Nullable Timer timer;
+    private volatile boolean started;
+    private volatile boolean stopped;
+
+    /** The node. Called on the loops of its groups. */
+    public interface Owner {
+        /** The newest history of group 0 that has its configuration. */
+        EpochHistory decided();
+
+        void learned(EpochHistory history);
+
+        /** See {@link EpochEntry.Owner#prepare}. */
+        void prepare(EpochHistory next, boolean stateLost, Consumer<HostSetup> then);
+
+        /** A group has entered an epoch, or has executed the first entry that its quorum has committed. */
+        void progressed();
+    }
+
+    public GroupHost(NodeParts node, OpenedGroup opened, Owner owner) {
+        this.parts = new GroupParts(node, opened);
+        this.owner = owner;
+        this.current = new CurrentReplica(parts);
+        this.entry = new EpochEntry(parts, current, opened, new FromEntry());
+        this.exchange = new EpochExchange(opened.known(), links, node.verifier(), this::learned);
+        this.catchUp = new EpochCatchUp(parts, current, entry, links, this::post);
+        this.server = new CatchUpServer(parts);
+        parts.peers.engineMessagesTo((from, epoch, message, taken) -> parts.loop.execute(() -> {
+            taken.run();
+            guarded(() -> received(from, epoch, message));
+        }));
+        ReplicaStart start = opened.start();
+        if (start == null) {
+            parts.conditions.raise(Condition.JOINING, NoReplica.WAITS);
+        } else {
+            current.replace(newReplica(start));
+        }
+        noteRemoval(opened.known());
+    }
+
+    private Replica newReplica(ReplicaStart start) {
+        parts.snapshots.server.limit(KeptSnapshots.rate(start.setup().settings()));
+        Replica replica = new Replica(new ReplicaContext(parts, start), start, new FromReplica());
+        ending = new EpochEnding(replica, links, exchange);
+        return replica;
+    }
+
+    /** Begins to run. Idempotent. */
+    public synchronized void start() {
+        if (!started) {
+            started = true;
+            current.ifPresent(Replica::start);
+            wake();
+        }
+    }
+
+    /** Something has changed that may let the group move on. */
+    public void wake() {
+        post(this::tick);
+    }
+
+    /** Certificates from outside the group's traffic. */
+    public void learn(EpochUpdate update) {
+        post(() -> exchange.received(0, update, parts.node.now()));
+    }
+
+    private void post(Runnable task) {
+        parts.loop.execute(() -> guarded(task));
+    }
+
+    private void guarded(Runnable task) {
+        if (!stopped) {
+            try {
+                task.run();
+            } catch (Throwable e) {
+                stopped = true;
+                LOG.error("group {}: a handover has failed, and the node stops", parts.name, Thrown.printable(e));
+                parts.fail("a handover has failed: " + Thrown.describe(e));
+            }
+        }
+    }
+
+    /** There is no timer, and no message, before the first change of a cluster. */
+    private void tick() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        EpochHistory decided = owner.decided();
+        boolean ends = ending != null && ending.underWay(decided);
+        if (!started || (decided.epoch() == 0 && exchange.known().epoch() == 0 && !ends)) {
+            return;
+        }
+        Replica replica = current.get();
+        // All connected voters of a sleeping group are in its epoch. Other nodes announce their own.
+        if (replica == null
+                || !replica.asleep()
+                || replica.context.history().epoch() < exchange.known().epoch()) {
+            exchange.announce(parts.node.now());
+        }
+        if (replica != null && replica.context.history().epoch() == 0) {
+            parts.firstPeers.announce(links);
+        }
+        if (ends && ending != null) {
+            ending.repeat(decided);
+        }
+        boolean behind = advance();
+        timer = parts.loop.schedule(
+                ends || behind ? BUSY_TICK_NANOS : parts.untilNext(IDLE_TICK_NANOS), () -> guarded(this::tick));
+    }
+
+    /** Returns whether a later epoch is known than the log is in. */
+    private boolean advance() {
+        EpochHistory known = exchange.known();
+        EpochHistory entered = entry.entered();
+        boolean behind = entered == null || entered.epoch() < known.epoch();
+        if (behind && started && !entry.busy() && known.configuration() != null) {
+            catchUp.advance(known, exchange.informant());
+        }
+        return behind;
+    }
+
+    private void learned(EpochHistory known) {
+        parts.peers.know(known);
+        if (known.configuration() != null) {
+            noteRemoval(known);
+            owner.learned(known);
+        }
+        wake();
+    }
+
+    private void noteRemoval(EpochHistory known) {
+        int self = parts.node.setup().self();
+        Configuration newest = known.configuration();
+        if (newest != null
+                && self <= newest.lastNode()
+                && newest.roster().member(self).isEmpty()
+                && !parts.conditions.holds(Condition.REMOVED)) {
+            LOG.warn(
+                    "group {}: node {} was removed from the cluster. Stop it when the change has returned. To bring"
+                            + " its machine back, empty the directory; then start it with its peers and secret, or use"
+                            + " `concordat member add` and `concordat join`",
+                    parts.name,
+                    MemberNames.shown(known, self));
+            parts.conditions.raise(Condition.REMOVED, "it is no member in epoch " + newest.epoch());
+            parts.conditions.clear(Condition.JOINING);
+        }
+    }
+
+    /** {@code epoch} is that of the envelope. */
+    private void received(int from, long epoch, Message message) {
+        Replica replica = current.get();
+        Fingerprint fingerprint = message instanceof SnapshotMessage.Absent absent ? Fingerprint.in(absent) : null;
+        if (message instanceof EpochMessage.Known theirs) {
+            exchange.received(from, theirs, parts.node.now());
+        } else if (message instanceof EpochMessage.Epochs theirs) {
+            exchange.received(from, theirs.update(), parts.node.now());
+        } else if (message instanceof EpochMessage.Ended theirs) {
+            if (ending != null) {
+                ending.received(from, theirs);
+            }
+        } else if (message instanceof SnapshotMessage.Ask ask) {
+            asked(from, ask, replica);
+        } else if (fingerprint != null && fingerprint.part() == Fingerprint.FIRST_RULES) {
+            parts.firstPeers.received(from, fingerprint);
+        } else if (message instanceof EpochMessage.FetchEntries fetch) {
+            current.ifPresent(now -> server.fetch(from, fetch.index(), now.served()));
+        } else if (message instanceof EpochMessage.AskOffers) {
+            current.ifPresent(now -> server.askOffers(from, now.served()));
+        } else {
+            catchUp.received(from, message);
+            if (replica != null) {
+                replica.fromEngine(from, epoch, message);
+            }
+        }
+    }
+
+    private void asked(int from, SnapshotMessage.Ask ask, @Nullable Replica replica) {
+        if (ask.isForNew()) {
+            current.ifPresent(now -> now.snapshotFor(from));
+        } else if (replica == null ? parts.standing.vouchesFor(ask.index()) : replica.offers(ask.index())) {
+            parts.snapshots.server.asked(from, ask);
+        } else {
+            links.send(from, new SnapshotMessage.Absent(ask.index(), ask.manifest(), ask.number()));
+        }
+    }
+
+    public String name() {
+        return parts.name;
+    }
+
+    public Conditions conditions() {
+        return parts.conditions;
+    }
+
+    /** Completed once the entries that the log held at the start are executed. */
+    public CompletableFuture<Void> replayed() {
+        return replayed;
+    }
+
+    /** The answer to a status request, without the state hash. */
+    public StatusReply metrics() {
+        return current.status();
+    }
+
+    /** The leader with which the group can commit, 0 for none. */
+    public int servingLeader() {
+        Replica replica = current.get();
+        return replica == null ? 0 : replica.servingLeader();
+    }
+
+    /**
+     * Calls {@code listener} after each change of role, term, leader or readiness, until the result is closed. It must
+     * not block.
+     */
+    public AutoCloseable onRoleChange(Runnable listener) {
+        parts.roleListeners.add(listener);
+        return () -> parts.roleListeners.remove(listener);
+    }
+
+    /** The listeners get nanoseconds: of each request from admission to execution, and of executing each batch. */
+    public void onLatency(LongConsumer requests, LongConsumer batches) {
+        parts.counters.listen(requests, batches);
+    }
+
+    /** Free space has fallen below the reserve, or there is room again. */
+    public void diskSpace(boolean full) {
+        current.diskSpace(full);
+    }
+
+    /**
+     * @param met the start of the peer, to be stored so that this node can later prove a rollback of the peer's disk
+     * @param rollback why this node's own disk was rolled back; null without a proof
+     */
+    public void connected(
+            int node, Transport.PeerHello theirs, Watermark.@Nullable PeerIncarnation met, @Nullable String rollback) {
+        parts.firstPeers.connected(node, theirs.incarnation());
+        if (met != null) {
+            parts.node.writer().peerStarted(parts.log, met);
+        }
+        // Frames of this peer may reach a running replica before a task on the loop does.
+        Replica replica = current.get();
+        if (rollback != null) {
+            current.ifPresent(now -> now.rolledBackLater(rollback));
+        }
+        current.ifPresent(now -> now.connected(node, theirs));
+        post(() -> {
+            Replica now = current.get();
+            if (rollback != null && (now == null || now.stopped || !now.equals(replica))) {
+                entry.rolledBack(rollback);
+            }
+            if (owner.decided().epoch() > 0 || exchange.known().epoch() > 0) {
+                exchange.announceTo(node);
+            }
+        });
+    }
+
+    public void disconnected(int node, boolean reset) {
+        current.ifPresent(replica -> replica.disconnected(node, reset));
+    }
+
+    /** On an I/O thread. */
+    public void received(int node, Lane lane, Frame frame, Flow flow) {
+        parts.peers.received(node, lane, frame, flow);
+    }
+
+    /** On an I/O thread, in order per connection. */
+    public void received(ClientConnection client, Frame frame) {
+        current.received(client, frame);
+    }
+
+    public void closed(ClientConnection client) {
+        current.closed(client);
+    }
+
+    /** To {@code node}, 0 for any other. {@code then} runs once another member leads or the transfer has failed. */
+    public void transferLeadership(int node, Runnable then) {
+        Replica replica = current.get();
+        if (replica == null) {
+            then.run();
+        } else {
+            replica.transferLeadership(node, then);
+        }
+    }
+
+    /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
+    public void stop(ErrorCode code, String reason, Runnable then) {
+        stopped = true;
+        parts.peers.stop();
+        parts.snapshots.store.checkpoints().stop();
+        Replica replica = current.get();
+        if (replica == null) {
+            parts.loop.execute(then);
+        } else {
+            replica.stop(code, reason, then);
+        }
+    }
+
+    private final class FromEntry implements EpochEntry.Owner {
+        @Override
+        public void post(Runnable task) {
+            GroupHost.this.post(task);
+        }
+
+        @Override
+        public void prepare(EpochHistory next, boolean stateLost, Consumer<HostSetup> then) {
+            owner.prepare(next, stateLost, then);
+        }
+
+        @Override
+        public void start(ReplicaStart start, boolean together) {
+            Replica replica = newReplica(start);
+            replica.start();
+            current.replace(replica);
+            parts.conditions.clear(Condition.JOINING);
+            for (Membership.Member voter : start.setup().genesis().members()) {
+                Transport.PeerHello hello = parts.node.incarnations().connection(voter.node());
+                if (hello != null) {
+                    replica.connected(voter.node(), hello);
+                } else if (together && voter.node() != start.setup().self()) {
+                    // Otherwise a dead first primary would cost a whole timeout.
+                    replica.disconnected(voter.node(), true);
+                }
+            }
+            if (stopped) {
+                replica.stop(ErrorCode.LEADERSHIP_LOST, "the node is stopping", () -> {});
+            }
+            owner.progressed();
+            wake();
+        }
+    }
+
+    private final class FromReplica implements Replica.Listener {
+        @Override
+        public void replayed() {
+            replayed.complete(null);
+        }
+
+        @Override
+        public void settled() {
+            owner.progressed();
+        }
+
+        @Override
+        public void ended(Handover handover, Configuration next) {
+            EpochEnding of = Objects.requireNonNull(ending);
+            post(() -> {
+                of.synced(handover, next);
+                tick();
+            });
+        }
+
+        @Override
+        public long neededAfter() {
+            return Math.min(server.neededAfter(), parts.snapshots.server.neededAfter());
+        }
+    }
+
+    private final class Links implements EpochLinks {
+        @Override
+        public void send(int to, Message message) {
+            parts.peers.send(to, message);
+        }
+
+        @Override
+        public List<Integer> connected() {
+            return parts.node.incarnations().connected();
+        }
+
+        @Override
+        public void forged(int node, String what) {
+            parts.node.setup().facts().refused(node, "forged");
+            parts.peers.byzantine(new Effect.ReportByzantine(node, "sends " + what));
+        }
+    }
+}

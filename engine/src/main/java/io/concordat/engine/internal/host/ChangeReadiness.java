@@ -1,0 +1,216 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.api.Condition;
+import io.concordat.api.DurableStore;
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.Ready;
+import io.concordat.crypto.Signer;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.group.GroupHost;
+import io.concordat.engine.internal.replica.Replica;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Whether this node can run a proposed configuration. There is no way back after a handover, so everything that could
+ * stop the next epoch is tried before the node signs. Thread-safe; it may wait for the disk.
+ */
+final class ChangeReadiness {
+    /** Of a member's statement or signature, and of its place in a handover. */
+    private static final int BYTES_PER_MEMBER = 160;
+
+    private final HostedGroups groups;
+    private final NodeParts node;
+
+    ChangeReadiness(HostedGroups groups) {
+        this.groups = groups;
+        this.node = groups.node();
+    }
+
+    NodeReport report() {
+        Configuration present = groups.configuration();
+        SortedMap<Integer, NodeReport.Progress> progress = new TreeMap<>();
+        long clusterNanos = 0;
+        for (GroupHost group : groups.all()) {
+            Replica replica = group.current.get();
+            String waiting = waiting(group, present);
+            progress.put(
+                    group.parts.id,
+                    replica == null
+                            ? new NodeReport.Progress(-1, false, 0, waiting)
+                            : new NodeReport.Progress(
+                                    replica.context.history().epoch(),
+                                    replica.settled(),
+                                    replica.applier.applied(),
+                                    waiting));
+            clusterNanos = replica != null && group.parts.id == 0 ? replica.applier.clusterNanos() : clusterNanos;
+        }
+        return new NodeReport(
+                node.setup().self(), present, clusterNanos, node.epochs().abilities(), progress);
+    }
+
+    /** Empty if the group is ready. A state loss is no obstacle: the change ends it. */
+    private String waiting(GroupHost group, Configuration present) {
+        SortedMap<String, String> conditions = new TreeMap<>(group.conditions().all());
+        conditions.remove(Condition.RECOVERY);
+        Replica replica = group.current.get();
+        if (!conditions.isEmpty()) {
+            String code = conditions.containsKey(Condition.JOINING) ? Condition.JOINING : conditions.firstKey();
+            return code + ": " + conditions.get(code);
+        }
+        boolean inPlace = replica != null
+                && replica.context.history().epoch() == present.epoch()
+                && replica.settled()
+                && !replica.applier.hasEnded()
+                && groups.history().epoch() == present.epoch();
+        return inPlace ? "" : "another change is under way";
+    }
+
+    /** Fails with {@link StartRefused}, whose code is NOT_READY if the reason may pass. */
+    CompletableFuture<Ready> sign(Proposal proposal) throws StartRefused {
+        Configuration present = groups.configuration();
+        Configuration next = proposal.next();
+        if (next.epoch() > present.epoch() + 1) {
+            throw new StartRefused(ErrorCode.NOT_READY, "it has not reached epoch " + (next.epoch() - 1));
+        }
+        String violation = ChangeRules.violation(present, next);
+        if (violation != null) {
+            throw new StartRefused(
+                    next.epoch() <= present.epoch() ? ErrorCode.WRONG_CONFIGURATION : ErrorCode.USAGE, violation);
+        }
+        if (ChangeRules.needsAllVoters(present, next) && !proposal.unanimous()) {
+            throw new StartRefused(ErrorCode.USAGE, "this change needs all voters, and does not ask for them");
+        }
+
+        for (GroupHost group : groups.all()) {
+            String waiting = waiting(group, present);
+            if (!waiting.isEmpty()) {
+                throw new StartRefused(ErrorCode.NOT_READY, "group " + group.name() + ": " + waiting);
+            }
+        }
+        HostSetup setup = checked(next);
+        requireStatesFit(present, setup);
+
+        Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
+        return CompletableFuture.allOf(next.groups().stream()
+                        .map(group -> tryOut(present, group, setup))
+                        .toArray(CompletableFuture[]::new))
+                .thenCompose(done -> node.writer()
+                        .incarnationForReady(groups.logs(), node.incarnations().newestAtPeers()))
+                .thenApply(incarnation -> proposal.sign(signer, setup.cluster(), setup.self(), incarnation));
+    }
+
+    private HostSetup checked(Configuration next) throws StartRefused {
+        if (next.revision() > node.epochs().abilities().revision()) {
+            throw new StartRefused(ErrorCode.WRONG_VERSION, "its release has no engine revision " + next.revision());
+        }
+        node.epochs().check(next);
+        HostSetup setup = node.epochs().setup(next);
+        setup.protocol().check(setup.genesis(), setup.settings(), setup.limits());
+        String tooLarge = FrameLimits.of(setup.limits(), next.roster().members().size())
+                .violationAfter(FrameLimits.of(
+                        groups.setup().limits(),
+                        groups.configuration().roster().members().size()));
+        if (tooLarge != null) {
+            throw new StartRefused(
+                    ErrorCode.USAGE, Advice.with(tooLarge, "Set the limits that depend on each other in one command."));
+        }
+        // The other groups get the configuration and the certificate in one bundle. Later changes must fit too.
+        int bytes = next.encode().length()
+                + next.roster().encode(new ByteWriter(1_024)).size()
+                + (next.roster().members().size() + 4) * BYTES_PER_MEMBER;
+        int room =
+                Math.min(groups.setup().limits().bundleBytes(), setup.limits().bundleBytes());
+        if (bytes > room) {
+            throw new StartRefused(
+                    ErrorCode.USAGE,
+                    "a change of this configuration needs " + bytes + " bytes, and limits.bundle-bytes allows " + room);
+        }
+        return setup;
+    }
+
+    /** The heap is planned by the limits. A state above its limit could leave too little of it at the next start. */
+    private void requireStatesFit(Configuration present, HostSetup next) throws StartRefused {
+        for (GroupHost group : groups.all()) {
+            Replica replica = Objects.requireNonNull(group.current.get());
+            long bound = GroupLimits.of(next.settings(), group.parts.id).state();
+            long used = replica.applier.stateBytes();
+            if (used > bound
+                    && bound < GroupLimits.of(present.settings(), group.name()).state()) {
+                throw new StartRefused(
+                        ErrorCode.USAGE,
+                        Advice.with(
+                                "group " + group.name() + " holds " + used + " bytes, and would be limited to " + bound,
+                                "Delete data first, or choose a higher limit."));
+            }
+        }
+    }
+
+    /** Opens the machine of the next epoch on the present state, or that of a new group on an empty one. */
+    private CompletableFuture<Void> tryOut(Configuration present, GroupDefinition group, HostSetup setup) {
+        GroupDefinition before = present.group(group.id()).orElse(null);
+        Replica replica = Objects.requireNonNull(Objects.requireNonNull(groups.get(before == null ? 0 : group.id()))
+                .current
+                .get());
+        MachineSource machines = new MachineSource(
+                ReplicaStart.group(setup, group.id()).machines(), new MachineCalls(group.name()), true);
+        GroupContext context = ReplicaStart.context(setup, group.id());
+        CompletableFuture<Void> tried = new CompletableFuture<>();
+        replica.applier.freezeAt(0, 0, frozen -> {
+            if (frozen == null) {
+                tried.completeExceptionally(new StartRefused(
+                        ErrorCode.NOT_READY, "group " + group.name() + ": its state cannot be frozen"));
+            } else if (group.equals(before) && !group.services().isEmpty() && frozen.own() == null) {
+                tried.complete(null);
+            } else {
+                replica.context.parts().loop("hash").execute(() -> {
+                    try {
+                        StoreCheckpoints checkpoints = before == null
+                                ? new StoreCheckpoints(setup.cluster(), group.id(), setup.self())
+                                : replica.context.store().checkpoints();
+                        DurableStore store =
+                                group.services().isEmpty() || checkpoints.inUse() ? machines.store() : null;
+                        if (store != null || checkpoints.inUse()) {
+                            // A store has one working state, so no second machine can be opened on it.
+                            checkpoints.requireContinuation(store);
+                        } else if (before == null) {
+                            GroupMachine.empty(context, setup.limits(), setup.settings(), machines);
+                        } else if (group.equals(before) && machines.isOneObject()) {
+                            // A machine that was passed as one object must not be opened while it runs.
+                            long unused = frozen.ownChecksum();
+                        } else {
+                            GroupMachine.continuing(frozen, context, setup.limits(), setup.settings(), machines);
+                        }
+                        tried.complete(null);
+                    } catch (IOException | RuntimeException | LinkageError | AssertionError e) {
+                        tried.completeExceptionally(new StartRefused(
+                                ErrorCode.USAGE,
+                                "group " + group.name() + " cannot continue on its state: " + Thrown.describe(e)));
+                    }
+                });
+            }
+        });
+        return tried;
+    }
+}

@@ -1,0 +1,145 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.batch.LogEntry;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.engine.internal.execution.ChangeJudge;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.SnapshotWriter;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.ProtocolStart.TermRun;
+import io.concordat.protocol.SnapshotMark;
+import io.concordat.runtime.Invariant;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the entries of earlier epochs from a log, while its group does not run. A handover leaves them there, because
+ * it does not wait for the base. If the node stopped before the base was written, they are executed again, each under
+ * the rules of its epoch. Blocks.
+ *
+ * @param history ends with the epoch that the log is in
+ */
+record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, SnapshotStore store) {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlierEpochs.class);
+    private static final int READ_BYTES = 1 << 20;
+
+    /** Returns the log as it is afterwards. */
+    OpenedLog cut(OpenedLog log) throws IOException, StartRefused {
+        LogTail boundary = history.boundary(history.epoch());
+        if (log.boundary().index() >= boundary.index()) {
+            return log;
+        }
+        Manifest base = intactBase(boundary);
+        SnapshotMark mark = (base == null ? writeBase(log, boundary) : base).mark();
+        log.log().write(EpochRecords.beginAfter(mark, history.epoch()));
+        List<TermRun> terms = new ArrayList<>(List.of(new TermRun(boundary.index() + 1, 0)));
+        log.terms().stream()
+                .filter(run -> run.firstIndex() > boundary.index() + 1)
+                .forEach(terms::add);
+        return new OpenedLog(
+                log.log(),
+                log.hardState(),
+                log.recovery(),
+                log.tail(),
+                boundary,
+                mark,
+                terms,
+                log.configurations(),
+                log.lastProposedNanos(),
+                log.bootCounter());
+    }
+
+    private @Nullable Manifest intactBase(LogTail boundary) throws IOException {
+        Manifest base = store.base(boundary);
+        return base != null && LoadedSnapshot.keepIfIntact(store, base) ? base : null;
+    }
+
+    private Manifest writeBase(OpenedLog log, LogTail boundary) throws IOException, StartRefused {
+        LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
+        long epoch = history.epochAt(restored == null ? 1 : restored.manifest().index() + 1);
+        LOG.info("The entries from epoch {} on are executed again, up to {}", epoch, boundary.index());
+        EndedState ended = execute(log, epoch, first(log, epoch, restored));
+        while (++epoch < history.epoch()) {
+            HostSetup setup = setup(epoch);
+            ended = execute(
+                    log,
+                    epoch,
+                    GroupMachine.continuing(
+                            ended.frozen(),
+                            history.context(epoch),
+                            setup.limits(),
+                            setup.settings(),
+                            machines(setup, false)));
+        }
+        store.spendReserve(true);
+        try {
+            return SnapshotWriter.writeNow(store, ended.frozen(), ended.metadata());
+        } finally {
+            store.spendReserve(false);
+        }
+    }
+
+    private GroupMachine first(OpenedLog log, long epoch, @Nullable LoadedSnapshot restored)
+            throws StorageException, StartRefused {
+        HostSetup setup = setup(epoch);
+        boolean newRules = false;
+        if (epoch == 0) {
+            RulesCheck check = new RulesCheck(log, restored);
+            check.require(RulesCheck.rules(setup, ReplicaStart.group(setup, history.group())));
+            newRules = restored != null && check.changedAtSnapshot();
+        }
+        return restored == null
+                ? GroupMachine.empty(history.context(epoch), setup.limits(), setup.settings(), machines(setup, false))
+                : restored.restore(history.context(epoch), setup.limits(), setup.settings(), machines(setup, newRules));
+    }
+
+    private EndedState execute(OpenedLog log, long epoch, GroupMachine machine) throws StorageException {
+        LogTail end = history.boundary(epoch + 1);
+        machine.judgeChangesBy(new ChangeJudge(history.upTo(epoch), host.verifier()));
+        while (machine.appliedIndex() < end.index()) {
+            List<LogEntry> entries = log.log().read(machine.appliedIndex() + 1, end.index(), READ_BYTES);
+            if (entries.isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.STORAGE_FAILED,
+                        "entry " + (machine.appliedIndex() + 1) + " of epoch " + epoch + " is missing");
+            }
+            entries.forEach(entry -> machine.apply(entry, query -> false, result -> {}));
+        }
+        Invariant.check(machine.end() != null, "entry %d has not ended epoch %d here", end.index(), epoch);
+        return EndedState.of(machine, end);
+    }
+
+    private HostSetup setup(long epoch) throws StorageException, StartRefused {
+        Configuration configuration =
+                epoch == 0 ? epochs.first() : EpochRecords.configuration(host.disk(), history.group(), epoch);
+        if (configuration == null) {
+            throw new StorageException(ErrorCode.STORAGE_FAILED, "the configuration of epoch " + epoch + " is missing");
+        }
+        return epochs.setup(configuration);
+    }
+
+    private MachineSource machines(HostSetup setup, boolean newRules) {
+        HostedGroup group = ReplicaStart.group(setup, history.group());
+        return new MachineSource(group.machines(), new MachineCalls(group.name()), newRules, store.checkpoints());
+    }
+}

@@ -1,0 +1,195 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.batch.GroupContext;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.Limits;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.context.OpenedGroup;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.engine.internal.epoch.FixedEpoch;
+import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.log.RecordLog.LogSetup;
+import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.log.Watermark;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.ProtocolStart.Recovery;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the logs and snapshots of a node's groups at its start, and verifies them. Blocks. */
+public final class GroupOpener {
+    private final HostSetup host;
+    private final EpochHost epochs;
+    private final long incarnation;
+
+    public GroupOpener(HostSetup host, EpochHost epochs, long incarnation) {
+        this.host = host;
+        this.epochs = epochs;
+        this.incarnation = incarnation;
+    }
+
+    /** The groups of the epoch that group 0 has entered. */
+    public List<OpenedGroup> openAll() throws StartRefused {
+        String name = "0";
+        try {
+            EpochHistory origin =
+                    new EpochHistory(host.cluster(), epochs.first().roster());
+            EpochHistory deciding = Objects.requireNonNull(stored(origin));
+            List<OpenedGroup> opened = new ArrayList<>();
+            for (GroupDefinition group : configuration(deciding).groups()) {
+                name = group.name();
+                EpochHistory first = deciding.forGroup(group.id(), group.since());
+                EpochHistory entered = group.id() == 0 ? deciding : stored(first);
+                opened.add(
+                        entered == null
+                                ? unbegun(
+                                        group, first, opened.get(0).log().log().starts(), false)
+                                : open(
+                                        group,
+                                        entered,
+                                        Math.max(
+                                                deciding.epoch(), epochs.known().epoch())));
+            }
+            return opened;
+        } catch (MachineFailure e) {
+            throw e.refusal();
+        } catch (StorageException e) {
+            throw new StartRefused(e.code(), "group " + name + ": " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new StartRefused(
+                    ErrorCode.STORAGE_FAILED,
+                    "group " + name + ": the snapshots cannot be opened: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** The signatures were verified before they were stored, and the records have checksums. */
+    private @Nullable EpochHistory stored(EpochHistory first) throws StorageException {
+        return EpochRecords.load(host.disk(), first, (key, message, signature) -> true);
+    }
+
+    private Configuration configuration(EpochHistory entered) {
+        return entered.epoch() == 0 ? epochs.first() : Objects.requireNonNull(entered.configuration());
+    }
+
+    /** See {@link RecordLog#unbegun}. Also for a group that is added while the node runs. */
+    OpenedGroup unbegun(GroupDefinition group, EpochHistory first, Watermark.OwnIncarnations starts, boolean fresh)
+            throws IOException {
+        OpenedLog log = RecordLog.unbegun(logSetup(first), starts, fresh);
+        return new OpenedGroup(group, first, false, log, snapshots(group), null, null);
+    }
+
+    private SnapshotStore snapshots(GroupDefinition group) throws IOException {
+        return SnapshotStore.open(
+                host.disk().snapshots(group.id()), new StoreCheckpoints(host.cluster(), group.id(), host.self()));
+    }
+
+    private LogSetup logSetup(EpochHistory history) {
+        long since = history.since();
+        if (epochs instanceof FixedEpoch) {
+            return new LogSetup(
+                            host.disk(),
+                            ReplicaStart.context(host, history.group()),
+                            host.genesis(),
+                            host.self(),
+                            host.limits())
+                    .startedAs(incarnation);
+        }
+        // The limits of this start may be those of a later epoch.
+        return new LogSetup(
+                        host.disk(),
+                        history.context(since),
+                        history.roster(since).membership(since),
+                        host.self(),
+                        EpochRecords.ANY_SIZE)
+                .startedAs(incarnation);
+    }
+
+    private OpenedGroup open(GroupDefinition group, EpochHistory entered, long newest)
+            throws IOException, StartRefused {
+        LogSetup logSetup = logSetup(entered).in(entered);
+        OpenedLog log = RecordLog.open(logSetup);
+        SnapshotStore store = snapshots(group);
+        if (!runs(entered, log, newest)) {
+            return new OpenedGroup(group, entered, true, log, store, null, null);
+        }
+        HostSetup setup = epochs.setup(configuration(entered));
+        ExecutionRules rules =
+                entered.epoch() == 0 ? RulesCheck.rules(setup, ReplicaStart.group(setup, group.id())) : null;
+        if (rules != null && newest > 0 && RulesCheck.cameTooLate(rules, log, group.name())) {
+            return new OpenedGroup(group, entered, true, log, store, null, null);
+        }
+        store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
+        log = new EarlierEpochs(epochs, host, entered, store).cut(log);
+        LoadedSnapshot restored = LoadedSnapshot.SnapshotStart.load(store, log);
+        if (rules != null) {
+            if (new RulesCheck(log, restored)
+                    .adopt(rules, setup.genesis().epoch(), state(setup, group.id(), restored, store))) {
+                restored = null; // the heap may not hold it twice
+                log = RecordLog.open(logSetup);
+                restored = LoadedSnapshot.SnapshotStart.load(store, log);
+            }
+            if (restored != null && new RulesCheck(log, restored).changedAtSnapshot()) {
+                restored = restored.underNewRules();
+            }
+        }
+        // A snapshot that the last stop interrupted may have filled the disk.
+        store.sweep();
+        List<RecordOp.Put> ownMessages = OwnMessages.load(
+                log, setup, restored == null ? 0 : restored.manifest().index());
+        return new OpenedGroup(
+                group,
+                entered,
+                true,
+                log,
+                store,
+                new ReplicaStart(setup, entered, log, restored, null, ownMessages, 0),
+                rules);
+    }
+
+    /**
+     * Groups differ by one epoch at most, so an epoch two before the newest has ended in all of them, and its code may
+     * be gone. So may the code of epoch 0 at a node that is new or was wiped.
+     */
+    private boolean runs(EpochHistory entered, OpenedLog log, long newest) {
+        if (entered.epoch() == 0 && newest > 0) {
+            return newest == 1
+                    && entered.roster().member(host.self()).isPresent()
+                    && !(log.recovery() instanceof Recovery.StateLoss);
+        }
+        return newest <= entered.epoch() + 1;
+    }
+
+    /** Opens the group under the rules of {@code setup}, as it was when execution continues. */
+    private static Supplier<GroupMachine> state(
+            HostSetup setup, int id, @Nullable LoadedSnapshot restored, SnapshotStore store) {
+        HostedGroup group = ReplicaStart.group(setup, id);
+        Limits limits = setup.limits();
+        GroupContext context = ReplicaStart.context(setup, group.id());
+        MachineSource machines =
+                new MachineSource(group.machines(), new MachineCalls(group.name()), true, store.checkpoints());
+        return () -> restored == null
+                ? GroupMachine.empty(context, limits, setup.settings(), machines)
+                : restored.restore(context, limits, setup.settings(), machines);
+    }
+}

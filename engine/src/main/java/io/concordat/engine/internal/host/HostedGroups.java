@@ -1,0 +1,298 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.api.Condition;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.CryptoCounters;
+import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.OpenedGroup;
+import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.SharedByGroups;
+import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.engine.internal.group.GroupHost;
+import io.concordat.engine.internal.group.NoReplica;
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.engine.internal.log.LogWriter;
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.log.Watermark;
+import io.concordat.engine.internal.replica.Replica;
+import io.concordat.error.StartRefused;
+import io.concordat.protocol.LogWrite;
+import io.concordat.protocol.LogWrite.HardState;
+import io.concordat.runtime.HostRuntime;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.ClientConnection;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of a node. Group 0 decides changes: the others follow it, and groups are added as it enters an epoch.
+ * Thread-safe.
+ */
+public final class HostedGroups {
+    private final NodeParts node;
+    private final GroupOpener opener;
+    private final SortedMap<Integer, GroupHost> groups = new ConcurrentSkipListMap<>();
+    private final GroupHost.Owner owner = new FromGroups();
+    private volatile EpochHistory decided;
+    private volatile Configuration configuration;
+    private volatile HostSetup newest;
+
+    private volatile boolean diskFull;
+    private boolean closed; // under this
+    private long settled; // under this
+
+    private HostedGroups(NodeParts node, GroupOpener opener, List<OpenedGroup> opened) {
+        this.node = node;
+        this.opener = opener;
+        this.newest = node.setup();
+        EpochHistory stored = opened.get(0).known();
+        EpochHistory beside = node.epochs().known();
+        this.decided = beside.epoch() > stored.epoch() && beside.configuration() != null ? beside : stored;
+        this.configuration =
+                Objects.requireNonNullElse(stored.configuration(), node.epochs().first());
+        node.incarnations().follow(decided);
+        if (stored.epoch() > beside.epoch()) {
+            node.epochs().learned(stored);
+        }
+        opened.forEach(group -> groups.put(group.definition().id(), new GroupHost(node, group, owner)));
+    }
+
+    /** Opens every group's log and state. Blocks. {@code failed} stops the node; any thread, any number of times. */
+    public static HostedGroups open(HostSetup setup, EpochHost epochs, Consumer<String> failed) throws StartRefused {
+        HostRuntime runtime = setup.runtime();
+        // Never 0: that means "unknown" on the wire.
+        long incarnation = runtime.random().nextLong() | 1;
+        GroupOpener opener = new GroupOpener(setup, epochs, incarnation);
+        List<OpenedGroup> opened = opener.openAll();
+        List<RecordLog> logs = opened.stream().map(group -> group.log().log()).toList();
+        Watermark.OwnIncarnations starts = logs.stream()
+                .map(RecordLog::starts)
+                .max(Comparator.comparingLong(Watermark.OwnIncarnations::boot))
+                .orElseThrow(() -> new IllegalArgumentException("a node without groups"));
+        PeerIncarnations incarnations = new PeerIncarnations(
+                setup,
+                incarnation,
+                starts,
+                logs.stream().flatMap(log -> log.peers().stream()).toList());
+        Loop readLoop = runtime.newLoop("log-read");
+        LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock(), epochs::raiseFormat);
+        return new HostedGroups(
+                new NodeParts(
+                        setup,
+                        epochs,
+                        writer,
+                        readLoop,
+                        incarnations,
+                        new CryptoCounters(),
+                        new SharedByGroups(setup, incarnations, epochs.electionTurns()),
+                        failed),
+                opener,
+                opened);
+    }
+
+    public void start() {
+        groups.values().forEach(GroupHost::start);
+        learn(decided.whole());
+    }
+
+    public NodeParts node() {
+        return node;
+    }
+
+    /** By their numbers. */
+    public Collection<GroupHost> all() {
+        return groups.values();
+    }
+
+    public SortedMap<Integer, String> names() {
+        SortedMap<Integer, String> names = new TreeMap<>();
+        groups.forEach((id, group) -> names.put(id, group.name()));
+        return names;
+    }
+
+    public @Nullable GroupHost get(int id) {
+        return groups.get(id);
+    }
+
+    /** No group is added any more. Returns all of them. */
+    public synchronized List<GroupHost> close() {
+        closed = true;
+        return List.copyOf(groups.values());
+    }
+
+    public List<RecordLog> logs() {
+        return groups.values().stream().map(group -> group.parts.log).toList();
+    }
+
+    /** The newest history of group 0 that has its configuration. */
+    public EpochHistory history() {
+        return decided;
+    }
+
+    /** In which group 0 runs. */
+    public Configuration configuration() {
+        return configuration;
+    }
+
+    /** Of the newest epoch that a group has prepared for. */
+    public HostSetup setup() {
+        return newest;
+    }
+
+    public void learn(EpochUpdate update) {
+        GroupHost deciding = groups.get(0);
+        if (deciding != null
+                && node.changes()
+                && (!update.certificates().isEmpty() || update.configuration() != null)) {
+            deciding.learn(update);
+        }
+    }
+
+    public void diskSpace(boolean full) {
+        diskFull = full;
+        groups.values().forEach(group -> group.diskSpace(full));
+    }
+
+    /** A client may hear of a new group before this node has it. Returns false if the cluster has no such group. */
+    public boolean answersFor(ClientConnection client, Frame frame) {
+        Configuration known = decided.configuration();
+        GroupDefinition group =
+                known == null ? null : known.group(frame.group()).orElse(null);
+        if (group != null) {
+            NoReplica.answer(
+                    client,
+                    frame,
+                    () -> NoReplica.status(
+                            node, group.name(), new TreeMap<>(Map.of(Condition.JOINING, NoReplica.WAITS))));
+        }
+        return group != null;
+    }
+
+    /**
+     * Adds the groups that begin with {@code next} or before, and records on disk that they are new here. They start
+     * when group 0 has entered the epoch. So while its log is intact and in an earlier one, they have promised nothing.
+     */
+    private void addGroups(EpochHistory next, boolean stateLost, Runnable then) throws IOException {
+        List<CompletableFuture<Void>> recorded = new ArrayList<>();
+        for (GroupDefinition group :
+                Objects.requireNonNull(next.configuration()).groups()) {
+            if (!groups.containsKey(group.id())) {
+                OpenedGroup opened = opener.unbegun(
+                        group,
+                        next.forGroup(group.id(), group.since()),
+                        node.incarnations().starts(),
+                        !stateLost);
+                recorded.add(add(opened));
+            }
+        }
+        CompletableFuture<Void> unused = CompletableFuture.allOf(recorded.toArray(CompletableFuture[]::new))
+                .thenRun(then);
+    }
+
+    private synchronized CompletableFuture<Void> add(OpenedGroup opened) {
+        CompletableFuture<Void> recorded = new CompletableFuture<>();
+        if (closed) {
+            return recorded;
+        }
+        GroupHost group = new GroupHost(node, opened, owner);
+        groups.put(opened.definition().id(), group);
+        group.diskSpace(diskFull);
+        RecordLog log = opened.log().log();
+        node.writer()
+                .submit(
+                        log,
+                        new LogWrite(log.nextIoSeq(), EpochRecords.deleteAll(), HardState.INITIAL, null),
+                        new LogWriter.Listener() {
+                            @Override
+                            public void written(long ioSeq) {
+                                recorded.complete(null);
+                            }
+
+                            @Override
+                            public void failed(long ioSeq, String reason) {
+                                group.parts.fail(
+                                        "its first write failed: " + reason + "; check the disk before a restart");
+                            }
+                        });
+        return recorded;
+    }
+
+    private final class FromGroups implements GroupHost.Owner {
+        @Override
+        public EpochHistory decided() {
+            return decided;
+        }
+
+        @Override
+        public void learned(EpochHistory history) {
+            if (history.group() == 0 && history.epoch() > decided.epoch()) {
+                decided = history;
+                node.incarnations().follow(history);
+                node.epochs().learned(history);
+                groups.values().forEach(GroupHost::wake);
+            }
+        }
+
+        @Override
+        public void prepare(EpochHistory next, boolean stateLost, Consumer<HostSetup> then) {
+            node.setup().runtime().pool().execute(() -> {
+                try {
+                    HostSetup setup = node.epochs().setup(Objects.requireNonNull(next.configuration()));
+                    node.epochs().raiseFormat();
+                    if (next.group() == 0) {
+                        newest = setup;
+                        addGroups(next, stateLost, () -> then.accept(setup));
+                    } else {
+                        then.accept(setup);
+                    }
+                } catch (StartRefused | IOException | RuntimeException e) {
+                    node.failed().accept("the node cannot enter epoch " + next.epoch() + ": " + e.getMessage());
+                }
+            });
+        }
+
+        @Override
+        public void progressed() {
+            synchronized (HostedGroups.this) {
+                GroupHost deciding = groups.get(0);
+                EpochHistory entered = deciding == null ? null : deciding.entry.entered();
+                Configuration now = entered == null ? null : entered.configuration();
+                if (now == null || closed) {
+                    return;
+                }
+                if (now.epoch() > configuration.epoch()) {
+                    configuration = now;
+                    now.groups().forEach(group -> Objects.requireNonNull(groups.get(group.id()))
+                            .start());
+                    node.epochs().entered(now);
+                }
+                if (now.epoch() > settled
+                        && groups.values().stream().allMatch(group -> settledIn(group, now.epoch()))) {
+                    settled = now.epoch();
+                    node.epochs().settled(now);
+                }
+            }
+        }
+
+        private static boolean settledIn(GroupHost group, long epoch) {
+            Replica replica = group.current.get();
+            return replica != null && replica.context.history().epoch() == epoch && replica.settled();
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.Proposal;
+import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.runtime.Budget;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.wire.ClientWire;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the {@link NodeOperations}. Called on I/O threads; what may take time runs in the pool. */
+public final class NodeAdministration {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAdministration.class);
+    private static final int OPEN_REQUESTS = 16;
+
+    private final HostedGroups groups;
+    private final NodeParts node;
+    private final ChangeReadiness readiness;
+    private final AtomicReference<@Nullable Hash> audited = new AtomicReference<>();
+    private final Budget open = new Budget(OPEN_REQUESTS);
+
+    interface Operation {
+        CompletableFuture<Bytes> run() throws IOException, StartRefused;
+    }
+
+    public NodeAdministration(HostedGroups groups) {
+        this.groups = groups;
+        this.node = groups.node();
+        this.readiness = new ChangeReadiness(groups);
+    }
+
+    /** A change that waits for a learner asks several times a second. */
+    private void audit(Bytes key, Configuration next) {
+        Hash request = Hash.of(key, next.digest().bytes());
+        if (!request.equals(audited.getAndSet(request))) {
+            LOG.info("Audit: the key {} asks for {}, and this node is ready", key.toHex(), next);
+        }
+    }
+
+    /** Returns false if {@code frame} is no such operation. */
+    public boolean received(ClientConnection client, Frame frame) {
+        if (frame.kind() != Frame.Kind.ADMIN || !node.changes()) {
+            return false;
+        }
+        try {
+            ClientWire.AdminRequest request = Protobuf.decode(ClientWire.AdminRequest.parser(), frame.header());
+            Answer answer = new Answer(
+                    client, frame.group(), request.getId(), groups.history().epoch());
+            switch (request.getOperation()) {
+                case NodeOperations.EPOCHS ->
+                    answer.with(groups.history()
+                            .after(ByteReader.all(frame.joinedPayload(), ByteReader::u64))
+                            .encode());
+                case NodeOperations.REPORT -> answer.with(readiness.report().encode());
+                case NodeOperations.NEW_KEY ->
+                    forAdministrators(
+                            answer,
+                            () -> CompletableFuture.completedFuture(
+                                    node.epochs().newKey()));
+                case NodeOperations.READY -> {
+                    Proposal proposal = ByteReader.all(frame.joinedPayload(), Proposal::decode);
+                    Operation sign = () -> readiness.sign(proposal).thenApply(ready -> {
+                        audit(client.clientKey(), proposal.next());
+                        return ready.encode(new ByteWriter(80)).toBytes();
+                    });
+                    forAdministratorsAndInvited(answer, proposal.next(), sign);
+                }
+                case NodeOperations.SNAPSHOTS, NodeOperations.SNAPSHOT_PIECE ->
+                    forAdministrators(
+                            answer, new BackupService(groups).operation(request.getOperation(), frame.joinedPayload()));
+                default -> {
+                    return false;
+                }
+            }
+        } catch (MalformedException e) {
+            client.close(ErrorCode.MALFORMED + ": " + e.getMessage());
+        }
+        return true;
+    }
+
+    private void forAdministrators(Answer answer, Operation operation) {
+        if (!isAdministrator(answer.client())) {
+            answer.refuse(ErrorCode.WRONG_IDENTITY, "this key is not an administrator's");
+        } else {
+            run(answer, operation);
+        }
+    }
+
+    private void forAdministratorsAndInvited(Answer answer, Configuration next, Operation operation) {
+        Configuration newest = groups.history().configuration();
+        Invitation invitation = newest == null
+                ? null
+                : Invitation.of(newest, answer.client().clientKey()).orElse(null);
+        if (newest == null || invitation == null) {
+            forAdministrators(answer, operation);
+        } else if (next.epoch() != newest.epoch() + 1) {
+            answer.refuse(ErrorCode.NOT_READY, "it is in epoch " + newest.epoch());
+        } else {
+            String violation = invitation.violation(
+                    newest, next, node.setup().runtime().clock().wallMillis() / 1_000);
+            if (violation == null) {
+                run(answer, operation);
+            } else {
+                answer.refuse(ErrorCode.WRONG_IDENTITY, violation);
+            }
+        }
+    }
+
+    private void run(Answer answer, Operation operation) {
+        if (!open.take(1)) {
+            answer.refuse(ErrorCode.NOT_READY, OPEN_REQUESTS + " requests of administrators are open");
+        } else {
+            node.setup().runtime().pool().execute(() -> {
+                CompletableFuture<?> unused = attempt(operation).whenComplete((payload, failure) -> {
+                    open.giveBack(1);
+                    if (failure == null) {
+                        answer.with(payload);
+                    } else {
+                        answer.refuse(
+                                failure instanceof CompletionException && failure.getCause() != null
+                                        ? failure.getCause()
+                                        : failure);
+                    }
+                });
+            });
+        }
+    }
+
+    /** A connection may be older than the configuration. Without signatures no key is verified. */
+    private boolean isAdministrator(ClientConnection client) {
+        Configuration newest = groups.history().configuration();
+        return client.admin()
+                && (newest == null
+                        || !node.setup().signing()
+                        || newest.membership().adminKeys().contains(client.clientKey()));
+    }
+
+    private static CompletableFuture<Bytes> attempt(Operation operation) {
+        try {
+            return operation.run();
+        } catch (IOException | StartRefused | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private record Answer(ClientConnection client, int group, long id, long epoch) {
+        void with(Bytes payload) {
+            send(ClientWire.AdminReply.newBuilder(), payload);
+        }
+
+        void refuse(Throwable cause) {
+            ErrorCode code = cause instanceof IOException ? ErrorCode.STORAGE_FAILED : ErrorCode.USAGE;
+            refuse(cause instanceof StartRefused refused ? refused.code() : code, String.valueOf(cause.getMessage()));
+        }
+
+        void refuse(ErrorCode code, String message) {
+            send(ClientWire.AdminReply.newBuilder().setError(code.name()).setMessage(message), Bytes.EMPTY);
+        }
+
+        private void send(ClientWire.AdminReply.Builder header, Bytes payload) {
+            client.send(Frame.of(
+                    Frame.Kind.ADMIN_REPLY,
+                    group,
+                    Protobuf.encode(header.setId(id).setEpoch(epoch)),
+                    payload));
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.concordat.engine.internal.host;
+
+import io.concordat.engine.disk.Disk;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks periodically whether the disk has only its reserve left, and reports changes. A failing file system may
+ * answer slowly, so it is asked in the pool, one request at a time.
+ */
+public final class SpaceWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
+    private static final long PERIOD_NANOS = 250_000_000;
+
+    private final Disk disk;
+    private final Loop loop;
+    private final Executor pool;
+    private final Consumer<Boolean> changed;
+    private boolean full;
+    private volatile boolean stopped;
+
+    public SpaceWatch(Disk disk, Loop loop, Executor pool, Consumer<Boolean> changed) {
+        this.disk = disk;
+        this.loop = loop;
+        this.pool = pool;
+        this.changed = changed;
+    }
+
+    public void start() {
+        pool.execute(this::check);
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    private void check() {
+        if (stopped) {
+            return;
+        }
+        try {
+            boolean now = disk.shortOfSpace();
+            loop.execute(() -> checked(now));
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("the file system does not report its free space", e);
+            loop.execute(() -> checked(full));
+        }
+    }
+
+    private void checked(boolean now) {
+        if (stopped) {
+            return;
+        }
+        if (now != full) {
+            full = now;
+            LOG.warn(
+                    now
+                            ? "Free space is below disk.reserve. Writes are refused until space is freed."
+                            : "the disk has room again");
+            changed.accept(now);
+        }
+        loop.schedule(PERIOD_NANOS, this::start);
+    }
+}

@@ -1,0 +1,64 @@
+package io.concordat.engine.internal.idle;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Lets only some groups of a node look for a leader at a time. If a thousand did, their timers and votes would take all
+ * CPU, and no election would end. A replica is known by the task that tells it of its turn. Thread-safe.
+ */
+public final class ElectionTurns {
+    /** The sum of the weights of the replicas that have a turn. */
+    private final int atOnce;
+
+    /** Room for the turns of three peers. More are asked for only by old messages, or by a Byzantine peer. */
+    private final int withThoseAhead;
+
+    private final Map<Runnable, Integer> holders = new HashMap<>();
+    private final Map<Runnable, Integer> waiting = new LinkedHashMap<>();
+    private int used;
+
+    public ElectionTurns(int atOnce) {
+        this.atOnce = atOnce;
+        this.withThoseAhead = 4 * atOnce;
+    }
+
+    /** Whether the replica has a turn. If not, {@code replica} runs when it gets one, and must not block. */
+    synchronized boolean take(Runnable replica, int weight) {
+        if (used < atOnce) {
+            grant(replica, weight);
+        } else if (!holders.containsKey(replica)) {
+            waiting.put(replica, weight);
+        }
+        return holders.containsKey(replica);
+    }
+
+    /** Gives the replica a turn ahead of the queue, beyond {@link #atOnce} too. Returns whether it has one. */
+    synchronized boolean takeAhead(Runnable replica, int weight) {
+        if (used < withThoseAhead) {
+            grant(replica, weight);
+        }
+        return holders.containsKey(replica);
+    }
+
+    private void grant(Runnable replica, int weight) {
+        waiting.remove(replica);
+        if (holders.putIfAbsent(replica, weight) == null) {
+            used += weight;
+        }
+    }
+
+    /** Ends its turn or its wait. */
+    synchronized void release(Runnable replica) {
+        waiting.remove(replica);
+        Integer weight = holders.remove(replica);
+        used -= weight == null ? 0 : weight;
+        while (used < atOnce && !waiting.isEmpty()) {
+            Map.Entry<Runnable, Integer> first = waiting.entrySet().iterator().next();
+            Runnable next = first.getKey();
+            grant(next, first.getValue());
+            next.run();
+        }
+    }
+}

@@ -1,0 +1,369 @@
+package io.concordat.engine.internal.intake;
+
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.intake.PendingBundles.Arrival;
+import io.concordat.engine.internal.intake.PendingBundles.Entry;
+import io.concordat.error.ErrorCode;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.Protocol;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.transport.Transport.ClientConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
+ *
+ * <p>A leader proposes batches; while leadership is transferred they wait. Where every member takes bundles, a member
+ * that does not lead notifies its protocol that a client waits.
+ *
+ * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
+ * the next one back, only a full batch follows.
+ */
+public final class Batcher {
+    private static final int UNSYNCED = 2;
+    /** Of full batches. More would only delay the bundles that arrive next. */
+    private static final int MAX_UNSYNCED = 8;
+
+    private static final ClientFrames.Refusal NO_SPACE =
+            new ClientFrames.Refusal(ErrorCode.NO_SPACE, "free space is below disk.reserve");
+
+    private final ReplicaContext context;
+    private final Protocol protocol;
+    private final PendingBundles pending;
+    private final DurableProgress progress;
+    private final ReplicaLoop replica;
+    private final int batchBytes;
+    private final FairQueue queue = new FairQueue();
+    private final Map<Long, List<Entry>> proposed = new TreeMap<>();
+    private final DeadlineWatch deadlines = new DeadlineWatch();
+    private final BatchPace pace = new BatchPace();
+    private Loop.@Nullable Timer wakeUp;
+    private long lastProposal;
+    private boolean refusesWrites;
+    private Effect.Intake intake = Effect.Intake.OPEN;
+
+    public Batcher(
+            ReplicaContext context,
+            Protocol protocol,
+            PendingBundles pending,
+            DurableProgress progress,
+            ReplicaLoop replica) {
+        this.context = context;
+        this.protocol = protocol;
+        this.pending = pending;
+        this.progress = progress;
+        this.replica = replica;
+        this.batchBytes = context.limits().batchBytes();
+    }
+
+    private boolean leads() {
+        return replica.role().role().leads();
+    }
+
+    public void bundle(Arrival arrival, long now) {
+        arrival.taken().run();
+        Entry entry = pending.admit(arrival, now);
+        if (entry == null) {
+            return;
+        }
+        if (!leads() && !context.everyMember()) {
+            pending.refuse(List.of(entry), notLeader());
+        } else if (lacksSpace() || (refusesWrites && isWrite(entry.bundle()))) {
+            pending.refuse(List.of(entry), NO_SPACE);
+        } else {
+            add(entry);
+        }
+    }
+
+    private void add(Entry entry) {
+        if (leads()) {
+            queue.add(entry);
+        } else {
+            replica.step(new Event.BundlePending(entry.bundle()));
+        }
+    }
+
+    private ClientFrames.Refusal notLeader() {
+        int known = replica.role().leader();
+        return new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", known == 0 ? intake.successor() : known, true);
+    }
+
+    /** Proposes what waits, as far as there is room. */
+    public void next(long now) {
+        if (leads()) {
+            propose(now);
+        } else if (context.everyMember() && deadlines.changed(protocol.proposableTime(now))) {
+            replica.step(new Event.Due(deadlines.requestedDeadline()));
+        }
+    }
+
+    private void propose(long lastStep) {
+        boolean due = deadlines.due(protocol.proposableTime(lastStep));
+        // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
+        long now = context.clock().monotonicNanos();
+        while (leads() && intake.taken() && protocol.proposable()) {
+            boolean full = queue.bytes() >= batchBytes;
+            boolean room = full
+                    ? progress.unsyncedProposals() < MAX_UNSYNCED
+                    : progress.unsyncedProposals() < UNSYNCED
+                            && pace.allows(now, progress.handed().index(), queue.size());
+            List<Entry> batch = room ? nextBatch() : List.of();
+            if (batch.isEmpty() && !due) {
+                wakeAfter(queue.size() == 0 ? 0 : pace.lingers(now));
+                return;
+            }
+            long id = ++lastProposal;
+            pace.proposed(now, batch.size(), hasSeveralSessions(batch));
+            wakeAfter(0);
+            if (!batch.isEmpty()) {
+                proposed.put(id, batch);
+            }
+            if (due) {
+                due = false;
+                deadlines.proposed(id);
+            }
+            List<Bundle> bundles = batch.stream().map(Entry::bundle).toList();
+            long wallMillis = context.clock().wallMillis();
+            progress.proposed(replica.step(new Event.Proposed(id, wallMillis, bundles)));
+        }
+    }
+
+    /** Calls {@link #next} after a delay, unless such a call is pending; 0 takes it back. */
+    private void wakeAfter(long nanos) {
+        if (nanos == 0 && wakeUp != null) {
+            wakeUp.cancel();
+            wakeUp = null;
+        } else if (nanos > 0 && wakeUp == null) {
+            wakeUp = replica.loop.schedule(nanos, () -> replica.post(() -> wakeUp = null));
+        }
+    }
+
+    private static boolean hasSeveralSessions(List<Entry> batch) {
+        for (int i = 1; i < batch.size(); i++) {
+            if (!batch.get(i).bundle().session().equals(batch.get(0).bundle().session())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<Entry> nextBatch() {
+        List<Entry> batch = new ArrayList<>();
+        int bytes = 0;
+        Entry entry = queue.peek();
+        while (entry != null && (batch.isEmpty() || bytes + entry.size() <= batchBytes)) {
+            batch.add(queue.take());
+            bytes += entry.size();
+            entry = queue.peek();
+        }
+        return batch;
+    }
+
+    /** Within a step. */
+    public void intake(Effect.Intake change) {
+        intake = change;
+        if (intake.proposals() == Effect.Proposals.NO_SPACE) {
+            pending.refuse(queue.drain(), NO_SPACE);
+            if (context.everyMember()) {
+                refusePending();
+            }
+        }
+    }
+
+    /** Where every member takes bundles, reads pass through the log too. They continue while the protocol has room. */
+    public void diskSpace(boolean full) {
+        refusesWrites = full && context.everyMember();
+        if (refusesWrites) {
+            refusePending();
+        }
+    }
+
+    private static boolean isWrite(Bundle bundle) {
+        return bundle.kind() == Bundle.Kind.COMMANDS || bundle.kind() == Bundle.Kind.OPEN;
+    }
+
+    /** Other members may still execute these bundles. */
+    private void refusePending() {
+        queue.drain();
+        pending.refuseAll(new ClientFrames.Refusal(ErrorCode.NO_SPACE, NO_SPACE.message(), 0, false));
+    }
+
+    public boolean lacksSpace() {
+        return intake.proposals() == Effect.Proposals.NO_SPACE;
+    }
+
+    public void accepted(Effect.Accepted accepted) {
+        proposed.remove(accepted.proposalId());
+        pace.accepted(accepted.index());
+        deadlines.accepted(accepted.proposalId(), accepted.index());
+    }
+
+    /** Nothing of the proposal entered the log. Within a step. */
+    public void refused(long proposalId) {
+        deadlines.refused(proposalId);
+        List<Entry> entries = proposed.remove(proposalId);
+        if (entries == null) {
+            return;
+        }
+        if (context.everyMember()) {
+            entries.forEach(entry -> replica.stepLater(new Event.BundlePending(entry.bundle())));
+        } else {
+            pending.refuse(entries, intake.proposals() == Effect.Proposals.NO_SPACE ? NO_SPACE : notLeader());
+        }
+    }
+
+    /** Called when {@link ReplicaLoop#role} returns the new role. Within a step. */
+    public void roleChanged(Effect.RoleChanged before) {
+        Effect.RoleChanged now = replica.role();
+        pace.leaderChanged();
+        if (context.everyMember()) {
+            passOn();
+        } else if (before.role().leads() && (!leads() || now.term() != before.term())) {
+            if (!leads()) {
+                pending.leadsNoMore(now.leader());
+            }
+            // What was never proposed may be sent elsewhere at once; the outcome of the rest is unknown.
+            pending.refuse(queue.drain(), notLeader());
+            pending.refuseAll(new ClientFrames.Refusal(ErrorCode.LEADERSHIP_LOST, "", now.leader(), false));
+            deadlines.leaderChanged();
+            intake = Effect.Intake.OPEN;
+        }
+    }
+
+    /** Where every member takes bundles, they stay pending when the primary changes: the next one proposes them. */
+    private void passOn() {
+        queue.drain();
+        deadlines.leaderChanged();
+        pending.all().forEach(entry -> {
+            if (leads()) {
+                queue.add(entry);
+            } else {
+                replica.stepLater(new Event.BundlePending(entry.bundle()));
+            }
+        });
+    }
+
+    /**
+     * An installed snapshot may contain pending bundles, whose replies were never sent. Proposed once more, they get
+     * the cached reply of their session. Not within a step.
+     */
+    public void snapshotInstalled() {
+        if (context.everyMember()) {
+            pending.skipped();
+            passOn();
+        }
+    }
+
+    /** Refuses bundles whose clients no longer wait. */
+    public void tick(long now) {
+        pending.tick(now, queue.expire(now));
+    }
+
+    /** Everything up to {@code index} is executed and answered; {@code entries} are the newest part of it. */
+    public void applied(long index, long nextDeadline, List<LogEntry> entries) {
+        long now = context.clock().monotonicNanos();
+        for (LogEntry entry : entries) {
+            for (Bundle bundle : entry.batch().bundles()) {
+                Entry again = pending.settle(bundle, now);
+                if (again != null) {
+                    add(again);
+                }
+            }
+        }
+        deadlines.applied(index, nextDeadline);
+    }
+
+    public void closed(ClientConnection connection) {
+        pending.routes().closed(connection);
+    }
+
+    /** A leader proposes one more batch, with which the others learn at once that the last one is committed. */
+    public void spreadCommit() {
+        if (leads() && !context.everyMember() && intake.taken()) {
+            progress.proposed(replica.step(
+                    new Event.Proposed(++lastProposal, context.clock().wallMillis(), List.of())));
+        }
+    }
+
+    /** As {@link #stop}. Sessions that wait only for events must ask again too, because their routes end here. */
+    public void leave(ClientFrames.Refusal why) {
+        pending.leadsNoMore(0);
+        stop(why);
+    }
+
+    /** The replica stops; the outcome of everything pending is unknown. */
+    public void stop(ClientFrames.Refusal why) {
+        queue.drain();
+        pending.refuseAll(why);
+    }
+
+    /**
+     * When cluster time must move on without client commands, because the state machine or a session waits for a
+     * deadline. Then a leader proposes an empty batch, one at a time.
+     */
+    static final class DeadlineWatch {
+        private long next = Long.MAX_VALUE;
+        private long proposal;
+        private long index;
+        private long requestedDeadline = Long.MAX_VALUE;
+
+        /** Whether an empty batch is needed; it would have the time {@code proposableNanos}. */
+        boolean due(long proposableNanos) {
+            return proposal == 0 && index == 0 && next <= proposableNanos;
+        }
+
+        /**
+         * At a member that cannot propose: whether {@link #requestedDeadline}, the deadline that its leader should
+         * meet, has changed.
+         */
+        boolean changed(long expectedNanos) {
+            long before = requestedDeadline;
+            requestedDeadline = next <= expectedNanos ? next : Long.MAX_VALUE;
+            return requestedDeadline != before;
+        }
+
+        long requestedDeadline() {
+            return requestedDeadline;
+        }
+
+        void proposed(long id) {
+            proposal = id;
+        }
+
+        void accepted(long id, long atIndex) {
+            if (id == proposal) {
+                proposal = 0;
+                index = atIndex;
+            }
+        }
+
+        void refused(long id) {
+            if (id == proposal) {
+                proposal = 0;
+            }
+        }
+
+        /** Everything up to {@code appliedIndex} is executed, and this is the next deadline. */
+        void applied(long appliedIndex, long nextDeadline) {
+            next = nextDeadline;
+            if (appliedIndex >= index) {
+                index = 0;
+            }
+        }
+
+        /** The proposal may be lost. */
+        void leaderChanged() {
+            proposal = 0;
+            index = 0;
+        }
+    }
+}

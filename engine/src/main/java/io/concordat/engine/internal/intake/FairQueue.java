@@ -1,0 +1,240 @@
+package io.concordat.engine.internal.intake;
+
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.intake.PendingBundles.Arrival;
+import io.concordat.engine.internal.intake.PendingBundles.Entry;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bundles that wait for a batch. Client keys take turns, and so do the sessions of a key; within a session bundles keep
+ * their order. Confined to the loop.
+ */
+final class FairQueue {
+    private final DeficitRoundRobin<KeyFlow> keys = new DeficitRoundRobin<>(KeyFlow::new);
+    private int size;
+    private long bytes;
+    private long earliestDeadline = Arrival.NEVER;
+
+    private static final class KeyFlow extends DeficitRoundRobin.Flow {
+        private final DeficitRoundRobin<SessionFlow> sessions = new DeficitRoundRobin<>(SessionFlow::new);
+        private int size;
+
+        @Override
+        boolean isEmpty() {
+            return size == 0;
+        }
+    }
+
+    private static final class SessionFlow extends DeficitRoundRobin.Flow {
+        private final Deque<Entry> entries = new ArrayDeque<>();
+
+        @Override
+        boolean isEmpty() {
+            return entries.isEmpty();
+        }
+    }
+
+    void add(Entry entry) {
+        Bundle bundle = entry.bundle();
+        KeyFlow key = keys.flow(bundle.clientKey());
+        SessionFlow session = key.sessions.flow(bundle.session());
+        session.entries.addLast(entry);
+        key.size++;
+        size++;
+        bytes += entry.size();
+        earliestDeadline = Math.min(earliestDeadline, entry.deadline());
+        key.sessions.waits(session);
+        keys.waits(key);
+    }
+
+    int size() {
+        return size;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** The next bundle; null when none waits. */
+    @Nullable
+    Entry peek() {
+        KeyFlow key = keys.next();
+        SessionFlow session = key == null ? null : key.sessions.next();
+        return session == null ? null : session.entries.peekFirst();
+    }
+
+    /** Removes the bundle that {@link #peek} returns. */
+    Entry take() {
+        KeyFlow key = Objects.requireNonNull(keys.next(), "the queue is empty");
+        SessionFlow session = Objects.requireNonNull(key.sessions.next(), "a key without a session");
+        Entry entry = session.entries.removeFirst();
+        key.size--;
+        size--;
+        bytes -= entry.size();
+        session.credit -= entry.size();
+        key.credit -= entry.size();
+        if (size == 0) {
+            // No turn is owed to anyone, and flows of the past must not accumulate.
+            clearLines();
+        }
+        return entry;
+    }
+
+    /**
+     * Removes bundles whose clients no longer wait, and later commands of the same sessions, which would meet a gap.
+     */
+    List<Entry> expire(long now) {
+        if (!Arrival.isOver(earliestDeadline, now)) {
+            return List.of();
+        }
+        List<Entry> expired = new ArrayList<>();
+        earliestDeadline = Arrival.NEVER;
+        for (KeyFlow key : keys.flows()) {
+            for (SessionFlow session : key.sessions.flows()) {
+                int before = expired.size();
+                expire(session, now, expired);
+                key.size -= expired.size() - before;
+            }
+        }
+        for (Entry entry : expired) {
+            size--;
+            bytes -= entry.size();
+        }
+        return expired;
+    }
+
+    private void expire(SessionFlow session, long now, List<Entry> expired) {
+        boolean gap = false;
+        for (Iterator<Entry> all = session.entries.iterator(); all.hasNext(); ) {
+            Entry entry = all.next();
+            boolean numbered = entry.bundle().kind() == Bundle.Kind.COMMANDS;
+            if (entry.expired(now) || (gap && numbered)) {
+                gap |= numbered;
+                all.remove();
+                expired.add(entry);
+            } else {
+                earliestDeadline = Math.min(earliestDeadline, entry.deadline());
+            }
+        }
+    }
+
+    /** Removes everything. */
+    List<Entry> drain() {
+        List<Entry> rest = new ArrayList<>(size);
+        keys.flows().forEach(key -> key.sessions.flows().forEach(session -> rest.addAll(session.entries)));
+        clearLines();
+        size = 0;
+        bytes = 0;
+        return rest;
+    }
+
+    private void clearLines() {
+        keys.clear();
+        earliestDeadline = Arrival.NEVER;
+    }
+
+    /**
+     * Deficit round robin (Shreedhar and Varghese 1995): flows take turns by bytes, not by pieces. As in fq_codel (RFC
+     * 8290) a new flow goes first, with one quantum, so that a small request passes large backlogs.
+     */
+    static final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
+        /** What a flow may take before others have their turn. */
+        private static final int QUANTUM = 32 << 10;
+
+        private final Supplier<L> create;
+        private final Map<Bytes, L> flows = new LinkedHashMap<>();
+        private final Deque<L> fresh = new ArrayDeque<>();
+        private final Deque<L> waiting = new ArrayDeque<>();
+
+        /** What may have a turn. What is taken from it is subtracted from its {@code credit}. */
+        abstract static class Flow {
+            Bytes id = Bytes.EMPTY;
+            boolean listed;
+            long credit;
+
+            abstract boolean isEmpty();
+        }
+
+        DeficitRoundRobin(Supplier<L> create) {
+            this.create = create;
+        }
+
+        /** All that wait or have waited lately. */
+        Collection<L> flows() {
+            return flows.values();
+        }
+
+        /** The flow of a client key or session. */
+        L flow(Bytes id) {
+            L known = flows.get(id);
+            if (known != null) {
+                return known;
+            }
+            L flow = create.get();
+            flow.id = id.compact();
+            flows.put(flow.id, flow);
+            return flow;
+        }
+
+        /** {@code flow} has something to take. */
+        void waits(L flow) {
+            if (!flow.listed) {
+                flow.listed = true;
+                flow.credit = QUANTUM;
+                fresh.addLast(flow);
+            }
+        }
+
+        /** The flow whose turn it is; null when none waits. */
+        @Nullable
+        L next() {
+            while (true) {
+                Deque<L> first = fresh.isEmpty() ? waiting : fresh;
+                L flow = first.peekFirst();
+                if (flow == null) {
+                    return null;
+                }
+                if (flow.isEmpty()) {
+                    first.removeFirst();
+                    leave(flow, first == fresh);
+                } else if (flow.credit <= 0) {
+                    first.removeFirst();
+                    flow.credit += QUANTUM;
+                    waiting.addLast(flow);
+                } else {
+                    return flow;
+                }
+            }
+        }
+
+        /**
+         * A new flow that is empty stays for one round, so that it does not count as new again before others had a
+         * turn.
+         */
+        private void leave(L flow, boolean fromFresh) {
+            if (fromFresh && !waiting.isEmpty()) {
+                waiting.addLast(flow);
+            } else {
+                flow.listed = false;
+                flows.remove(flow.id);
+            }
+        }
+
+        void clear() {
+            flows.clear();
+            fresh.clear();
+            waiting.clear();
+        }
+    }
+}

@@ -1,0 +1,446 @@
+package io.concordat.engine.internal.intake;
+
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
+import io.concordat.config.Limits;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.runtime.Budget;
+import io.concordat.transport.Transport.ClientConnection;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Bundles that are admitted and not yet executed, by session, and the connections that wait. Confined to the loop. */
+public final class PendingBundles {
+    private final ClientFrames frames;
+    private final Limits limits;
+    private final Routes routes;
+    private final Backpressure backpressure;
+    private final Map<SessionKey, Waiting> sessions = new LinkedHashMap<>();
+    /** The first refused command of a session: until it is sent again, later ones would only meet a gap. */
+    private final Map<SessionKey, Long> refusedFrom = new LinkedHashMap<>();
+
+    /** One admitted bundle. {@code asked} is the connection that sent it last. */
+    static final class Entry {
+        /** Bytes of the length field in a batch. */
+        private static final int OVERHEAD = 4;
+
+        private final Bundle bundle;
+        private final Budget held;
+        private final long admitted;
+        private ClientConnection asked;
+        private long deadline;
+        private boolean again;
+
+        private Entry(Arrival arrival, Budget held, long now) {
+            this.admitted = now;
+            this.bundle = arrival.bundle();
+            this.held = held;
+            this.asked = arrival.from();
+            this.deadline = arrival.deadline();
+        }
+
+        Bundle bundle() {
+            return bundle;
+        }
+
+        int size() {
+            return bundle.encoded().length() + OVERHEAD;
+        }
+
+        long deadline() {
+            return deadline;
+        }
+
+        boolean expired(long now) {
+            return Arrival.isOver(deadline, now);
+        }
+    }
+
+    private static final class Waiting {
+        private final Deque<Entry> entries = new ArrayDeque<>();
+        private long bytes;
+    }
+
+    public PendingBundles(ClientFrames frames, Limits limits, Backpressure backpressure) {
+        this.frames = frames;
+        this.limits = limits;
+        this.routes = new Routes(limits);
+        this.backpressure = backpressure;
+    }
+
+    /** Which connection gets the replies and events of a session. */
+    public Routes routes() {
+        return routes;
+    }
+
+    /** Admits a bundle or refuses it. Returns the entry to be proposed, or null when there is none. */
+    @Nullable
+    Entry admit(Arrival arrival, long now) {
+        Bundle bundle = arrival.bundle();
+        ClientConnection from = arrival.from();
+        SessionKey key = SessionKey.of(bundle);
+        Waiting waiting = sessions.get(key);
+        Entry same = waiting == null ? null : find(waiting, bundle);
+        if (same != null) {
+            // Its reply may have left over the old connection already: then settle() returns it once more.
+            routes.put(key, from);
+            same.again |= same.asked != from;
+            same.asked = from;
+            same.deadline = Math.max(same.deadline, arrival.deadline());
+            giveBack(arrival);
+            return null;
+        }
+        Budget held = arrival.held();
+        if (held == null) {
+            return refuse(arrival, key, backpressure.noRoom(arrival.expired(now)));
+        }
+        ClientFrames.Refusal busy = over(arrival, key, waiting, held);
+        if (busy != null) {
+            return refuse(arrival, key, busy);
+        }
+        if (bundle.kind() == Bundle.Kind.COMMANDS) {
+            refusedFrom.remove(key);
+        }
+        routes.put(key, from);
+        Entry entry = new Entry(arrival, held, now);
+        Waiting line = waiting != null ? waiting : sessions.computeIfAbsent(key.compact(), k -> new Waiting());
+        line.entries.addLast(entry);
+        line.bytes += bundle.encoded().length();
+        return entry;
+    }
+
+    /** A bundle refused here was executed through another member: its client does not send it again. */
+    private void agreed(SessionKey key, Bundle bundle) {
+        if (!refusedFrom.isEmpty() && bundle.kind() == Bundle.Kind.COMMANDS) {
+            Long refused = refusedFrom.get(key);
+            if (refused != null && bundle.firstNumber() + bundle.count() > refused) {
+                refusedFrom.remove(key);
+            }
+        }
+    }
+
+    /** Entries were skipped by installing a snapshot; they may contain refused commands. */
+    void skipped() {
+        refusedFrom.clear();
+    }
+
+    private @Nullable Entry refuse(Arrival arrival, SessionKey key, ClientFrames.Refusal why) {
+        refuseFrom(key, arrival.bundle());
+        giveBack(arrival);
+        arrival.from().send(frames.refused(arrival.bundle(), why));
+        return null;
+    }
+
+    private ClientFrames.@Nullable Refusal over(
+            Arrival arrival, SessionKey key, @Nullable Waiting waiting, Budget held) {
+        Bundle bundle = arrival.bundle();
+        long pending = waiting == null ? 0 : waiting.bytes;
+        if (pending + bundle.encoded().length() > limits.sessionPendingBytes()) {
+            return backpressure.busy("too much is pending in this session");
+        }
+        if (pending > held.left()) {
+            return backpressure.busy("this session has used its share of pending bytes");
+        }
+        Long refused = refusedFrom.get(key);
+        if (refused != null && goesBefore(refused, bundle)) {
+            return backpressure.busy("number " + refused + " was refused and must be sent first");
+        }
+        // Pending bytes bound the queries.
+        if (!bundle.kind().asks() && !routes.roomFor(key, arrival.from(), sessions::containsKey)) {
+            return backpressure.busy("too many sessions use this node");
+        }
+        return null;
+    }
+
+    /** False when the client has acknowledged the refused number: then only a late copy was refused. */
+    private static boolean goesBefore(long refused, Bundle bundle) {
+        return bundle.kind() == Bundle.Kind.COMMANDS
+                && bundle.firstNumber() > refused
+                && bundle.repliesAcknowledged() < refused;
+    }
+
+    private void refuseFrom(SessionKey key, Bundle bundle) {
+        if (bundle.kind() != Bundle.Kind.COMMANDS) {
+            return;
+        }
+        if (!refusedFrom.containsKey(key) && refusedFrom.size() >= limits.sessions()) {
+            // Dropping one is harmless: later numbers are then refused as a gap when they are executed.
+            refusedFrom.remove(refusedFrom.keySet().iterator().next());
+        }
+        Long before = refusedFrom.get(key);
+        if (before == null || before > bundle.firstNumber()) {
+            refusedFrom.put(before == null ? key.compact() : key, bundle.firstNumber());
+        }
+    }
+
+    /**
+     * The applier has executed {@code bundle} and sent its reply. Returns an entry that must be proposed once more, or
+     * null.
+     */
+    @Nullable
+    Entry settle(Bundle bundle, long now) {
+        SessionKey key = SessionKey.of(bundle);
+        agreed(key, bundle);
+        Waiting waiting = sessions.get(key);
+        Entry entry = waiting == null ? null : find(waiting, bundle);
+        if (waiting == null || entry == null) {
+            return null;
+        }
+        if (entry.again) {
+            // It was sent again over another connection while the reply was sent. Executed again, it gets the cached
+            // reply.
+            entry.again = false;
+            return entry;
+        }
+        waiting.entries.remove(entry);
+        remove(key, waiting, entry);
+        if (bundle.kind().asks() || bundle.kind() == Bundle.Kind.CLOSE) {
+            routes.remove(key, entry.asked);
+        }
+        backpressure.answered(entry.bundle.encoded().length(), now - entry.admitted);
+        return null;
+    }
+
+    private void remove(SessionKey key, Waiting waiting, Entry entry) {
+        long size = entry.bundle.encoded().length();
+        waiting.bytes -= size;
+        entry.held.giveBack(size);
+        if (waiting.entries.isEmpty()) {
+            sessions.remove(key);
+        }
+    }
+
+    /** Refuses admitted bundles. */
+    void refuse(List<Entry> entries, ClientFrames.Refusal why) {
+        for (Entry entry : entries) {
+            SessionKey key = SessionKey.of(entry.bundle);
+            Waiting waiting = sessions.get(key);
+            if (waiting != null && waiting.entries.remove(entry)) {
+                remove(key, waiting, entry);
+                if (entry.bundle.kind().asks()) {
+                    routes.remove(key, entry.asked);
+                }
+                entry.asked.send(frames.refused(entry.bundle, why));
+            }
+        }
+    }
+
+    /**
+     * Refuses {@code entries}, which waited longer than their clients do. Later commands of their sessions must be sent
+     * again after them.
+     */
+    void tick(long now, List<Entry> entries) {
+        backpressure.tick(now);
+        if (!entries.isEmpty()) {
+            ClientFrames.Refusal late = backpressure.late(entries.size());
+            entries.forEach(entry -> refuseFrom(SessionKey.of(entry.bundle), entry.bundle));
+            refuse(entries, late);
+        }
+    }
+
+    /** Everything that waits, by session in the order it came. */
+    List<Entry> all() {
+        List<Entry> all = new ArrayList<>();
+        sessions.values().forEach(w -> all.addAll(w.entries));
+        return all;
+    }
+
+    /**
+     * This node no longer sends events. Sessions with pending bundles are refused anyway; the others may wait for an
+     * event and must learn that they need another node.
+     */
+    void leadsNoMore(int leader) {
+        routes.leave((session, connection) -> {
+            if (!sessions.containsKey(session)) {
+                connection.send(frames.notLeader(session.session(), leader));
+            }
+        });
+    }
+
+    /** Refuses everything that waits. */
+    void refuseAll(ClientFrames.Refusal why) {
+        refuse(all(), why);
+        refusedFrom.clear();
+    }
+
+    private static void giveBack(Arrival arrival) {
+        Budget held = arrival.held();
+        if (held != null) {
+            held.giveBack(arrival.bundle().encoded().length());
+        }
+    }
+
+    private static @Nullable Entry find(Waiting waiting, Bundle bundle) {
+        for (Entry entry : waiting.entries) {
+            Bundle known = entry.bundle;
+            if (known == bundle
+                    || (known.kind() == bundle.kind()
+                            && known.firstNumber() == bundle.firstNumber()
+                            && known.digest().equals(bundle.digest()))) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    /** The connection that last sent a bundle of a session. Written by the loop, read by the applier. */
+    public static final class Routes {
+        private final ConcurrentMap<SessionKey, Route> bySession = new ConcurrentHashMap<>();
+        /** Routed sessions per client key; the loop's. */
+        private final Map<Bytes, Integer> ofKey = new LinkedHashMap<>();
+        /** The sessions of each connection, those used last come last; the loop's. */
+        private final Map<ClientConnection, Map<SessionKey, SessionKey>> routed = new LinkedHashMap<>();
+
+        private final long most;
+        private final int mostOfKey;
+
+        /** Clients may name sessions that do not exist, so routes are bounded, in total and per key. */
+        public Routes(Limits limits) {
+            this.most = 2L * limits.sessions();
+            this.mostOfKey = limits.sessionsPerClient();
+        }
+
+        /** {@code greeted}, the applier's: whether older events were sent again over this connection. */
+        public static final class Route {
+            private final ClientConnection connection;
+            private boolean greeted;
+
+            private Route(ClientConnection connection) {
+                this.connection = connection;
+            }
+
+            public ClientConnection connection() {
+                return connection;
+            }
+
+            /** Returns true the first time. */
+            public boolean greet() {
+                boolean first = !greeted;
+                greeted = true;
+                return first;
+            }
+        }
+
+        /** From now on {@code connection} gets the replies and events of {@code session}. */
+        void put(SessionKey session, ClientConnection connection) {
+            Route before = bySession.get(session);
+            if (before != null && before.connection == connection) {
+                sessions(connection).get(session); // now it is the one used last
+                return;
+            }
+            SessionKey kept = session.compact();
+            bySession.put(kept, new Route(connection));
+            if (before == null) {
+                ofKey.merge(kept.clientKey(), 1, Integer::sum);
+            } else {
+                sessions(before.connection).remove(kept);
+            }
+            sessions(connection).put(kept, kept);
+        }
+
+        private Map<SessionKey, SessionKey> sessions(ClientConnection connection) {
+            return routed.computeIfAbsent(connection, c -> new LinkedHashMap<>(16, 0.75f, true));
+        }
+
+        /**
+         * Another node sends events from now on. Sessions that come back here have missed some. Calls {@code each} for
+         * every route.
+         */
+        void leave(BiConsumer<SessionKey, ClientConnection> each) {
+            bySession.replaceAll((session, route) -> new Route(route.connection));
+            bySession.forEach((session, route) -> each.accept(session, route.connection));
+        }
+
+        /** Tells the clients of sessions that have ended, which would notice it only with their next request. */
+        public void reportEnded(ClientFrames frames, Predicate<Bytes> ended) {
+            bySession.forEach((key, route) -> {
+                if (ended.test(key.session())) {
+                    route.connection.send(frames.sessionEnded(key.session()));
+                }
+            });
+        }
+
+        public @Nullable Route of(SessionKey session) {
+            return bySession.get(session);
+        }
+
+        /** For a session that has ended, and for a query, whose session id is used once. */
+        void remove(SessionKey session, ClientConnection connection) {
+            Route route = bySession.get(session);
+            if (route != null && route.connection == connection) {
+                bySession.remove(session);
+                ofKey.computeIfPresent(session.clientKey(), (k, count) -> count == 1 ? null : count - 1);
+                sessions(connection).remove(session);
+            }
+        }
+
+        void closed(ClientConnection connection) {
+            List.copyOf(sessions(connection).keySet()).forEach(session -> remove(session, connection));
+            routed.remove(connection);
+        }
+
+        /**
+         * Whether {@code session} has a route or may get one. If there is no room, the connection loses the route of
+         * the session that it has not used for the longest time and that waits for nothing. Usually that session has
+         * ended; else it gets its events again after the next KEEP_ALIVE.
+         */
+        boolean roomFor(SessionKey session, ClientConnection connection, Predicate<SessionKey> waits) {
+            if (full(session)) {
+                sessions(connection).keySet().stream()
+                        .filter(waits.negate())
+                        .findFirst()
+                        .ifPresent(idle -> remove(idle, connection));
+            }
+            return !full(session);
+        }
+
+        private boolean full(SessionKey session) {
+            return !bySession.containsKey(session)
+                    && (bySession.size() >= most || ofKey.getOrDefault(session.clientKey(), 0) >= mostOfKey);
+        }
+    }
+
+    /**
+     * A session id with the key of the client that uses it. Only execution checks who owns a session. Until then
+     * another client that names it must neither get its replies nor block it.
+     */
+    public record SessionKey(Bytes session, Bytes clientKey) {
+        public static SessionKey of(Bundle bundle) {
+            return new SessionKey(bundle.session(), bundle.clientKey());
+        }
+
+        /** For longer use than the bundle: a slice would keep the whole frame in memory. */
+        SessionKey compact() {
+            return new SessionKey(session.compact(), clientKey.compact());
+        }
+    }
+
+    /**
+     * A bundle on its way from a connection to the loop, which must run {@link #taken} when it takes the bundle.
+     *
+     * @param bundle checked, or without its payload and unchecked when {@code held} is null
+     * @param held the budget that holds its bytes; null when there was no room and it must be refused in its turn
+     * @param deadline by the node's monotonic clock; later the client no longer waits
+     */
+    public record Arrival(ClientConnection from, Bundle bundle, @Nullable Budget held, long deadline, Runnable taken) {
+        /** For a client that has not named its timeout. */
+        public static final long NEVER = Long.MAX_VALUE;
+
+        boolean expired(long now) {
+            return isOver(deadline, now);
+        }
+
+        static boolean isOver(long deadline, long now) {
+            return deadline != NEVER && now - deadline >= 0;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.concordat.engine.internal.peers;
+
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.Lane;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Frames of peers that are already in a later epoch. Members enter it within milliseconds of each other, and its first
+ * messages would otherwise be sent again only after a timeout. Thread-safe.
+ */
+final class EarlyFrames {
+    private static final int FRAMES_PER_PEER = 128;
+    private static final int BYTES_PER_PEER = 2 << 20;
+
+    private final TreeMap<Integer, Deque<Held>> byPeer = new TreeMap<>();
+    private long open = -1;
+
+    record Held(int node, Lane lane, Frame frame) {}
+
+    /** Returns false if the frame is not early: the group has opened its {@code epoch}, or a later one. */
+    synchronized boolean hold(long epoch, Held held) {
+        if (epoch <= open) {
+            return false;
+        }
+        Deque<Held> frames = byPeer.computeIfAbsent(held.node(), node -> new ArrayDeque<>());
+        frames.addLast(held);
+        while (frames.size() > FRAMES_PER_PEER
+                || frames.stream().mapToLong(each -> each.frame().length()).sum() > BYTES_PER_PEER) {
+            frames.removeFirst();
+        }
+        return true;
+    }
+
+    /** Returns all that are held. */
+    synchronized List<Held> open(long epoch) {
+        open = epoch;
+        List<Held> all = byPeer.values().stream().flatMap(Deque::stream).toList();
+        byPeer.clear();
+        return all;
+    }
+}

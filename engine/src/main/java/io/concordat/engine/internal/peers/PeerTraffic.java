@@ -1,0 +1,386 @@
+package io.concordat.engine.internal.peers;
+
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.crypto.Envelope;
+import io.concordat.crypto.Signer;
+import io.concordat.crypto.Verifier.BadSignatureException;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.EnrolledKeys;
+import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.VerificationLane;
+import io.concordat.engine.internal.context.VerificationLane.SenderGuard;
+import io.concordat.engine.internal.context.VerificationLane.SerialExecutor;
+import io.concordat.engine.internal.epoch.EpochCodec;
+import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Message;
+import io.concordat.protocol.Message.Relevance;
+import io.concordat.runtime.Budget;
+import io.concordat.runtime.MpscQueue;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.Lane;
+import io.concordat.transport.Transport.PeerReceiver.Flow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One group's messages from and to its peers.
+ *
+ * <p>Received frames are verified off the loop, in order per peer and lane. Those of a protocol reach only the replica
+ * of their epoch; those of the engine arrive in any epoch.
+ *
+ * <p>Sent messages wait in two queues per peer and lane: free ones leave at once, held ones after the write they depend
+ * on is synced. Order is kept within a queue only, so that a heartbeat never waits for a sync. Messages are signed on
+ * the connection's I/O thread, or in the pool under backlog; held ones are signed while the disk is still busy.
+ */
+public final class PeerTraffic {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerTraffic.class);
+
+    private final NodeParts node;
+    private final HostSetup setup;
+    private final Executor pool;
+    private final Envelope.Opener engineOpener;
+    private final long laneBytes;
+    private final EarlyFrames early = new EarlyFrames();
+    private volatile EpochHistory known;
+    private volatile @Nullable Gate gate;
+    private volatile EngineSink engine = (sender, epoch, message, taken) -> taken.run();
+    private final ConcurrentMap<Integer, VerificationLane> lanes = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Integer, SenderGuard> guards = new ConcurrentHashMap<>();
+    private final TreeMap<Integer, Long> byzantineReports = new TreeMap<>(); // the loop's
+    private final TreeMap<Integer, Long> drops = new TreeMap<>(); // the loop's
+
+    private final TreeMap<Integer, SendQueue> queues = new TreeMap<>(); // the loop's
+    private final List<SendQueue> allQueues = new CopyOnWriteArrayList<>();
+    private volatile long durable;
+    private volatile boolean stopped;
+
+    /** Takes verified messages; {@code taken} must run when the loop has the message. */
+    public interface MessageSink {
+        void take(int sender, Message message, Runnable taken);
+    }
+
+    /** As {@link MessageSink}; {@code epoch} is the one that the envelope names. */
+    public interface EngineSink {
+        void take(int sender, long epoch, Message message, Runnable taken);
+    }
+
+    /** The way in and out for the replica of one epoch. {@code sharesSignatures}: all its members can read them. */
+    public record Gate(
+            GroupContext context,
+            EnrolledKeys keys,
+            Envelope.Opener opener,
+            @Nullable Signer signer,
+            boolean sharesSignatures,
+            MessageSink sink) {}
+
+    public PeerTraffic(NodeParts node, EpochHistory known) {
+        this.node = node;
+        this.setup = node.setup();
+        this.known = known;
+        this.pool = setup.runtime().pool();
+        this.engineOpener = new Envelope.Opener(
+                setup.signing(),
+                node.verifier(),
+                new SnapshotCodec(new EpochCodec()),
+                setup.limits(),
+                Relevance.OF_EVERYTHING);
+        this.laneBytes =
+                Math.max(setup.limits().peerWindowBytes(), 2L * setup.limits().peerFrameBytes());
+    }
+
+    public void engineMessagesTo(EngineSink sink) {
+        engine = sink;
+    }
+
+    /** The newest history of the group. Its keys sign the messages of the engine. */
+    public void know(EpochHistory newest) {
+        known = newest;
+    }
+
+    /** A replica begins, and gets the frames that have waited for its epoch. */
+    public void open(Gate next) {
+        gate = next;
+        for (EarlyFrames.Held held : early.open(next.context().epoch())) {
+            lane(held.node(), held.lane()).after(() -> open(held.node(), held.lane(), held.frame(), () -> {}));
+        }
+    }
+
+    /** The replica leaves its epoch. Its unsent messages are dropped: the records that they rest on will be deleted. */
+    public void close() {
+        gate = null;
+    }
+
+    /** On an I/O thread. */
+    public void received(int sender, Lane lane, Frame frame, Flow flow) {
+        if (guard(sender).cutOff(node.now())
+                || (!node.changes() && !setup.genesis().contains(sender))) {
+            setup.facts().refused(sender, "cut off or not enrolled");
+            return;
+        }
+        VerificationLane checks = lane(sender, lane);
+        int bytes = frame.length();
+        checks.submit(bytes, flow, () -> open(sender, lane, frame, () -> checks.settled(bytes)));
+    }
+
+    private VerificationLane lane(int sender, Lane lane) {
+        return lanes.computeIfAbsent(
+                key(sender, lane),
+                k -> new VerificationLane(pool, setup.runtime().clock(), new Budget(laneBytes), laneBytes));
+    }
+
+    /** Returns whether a sink has taken the message. */
+    private boolean deliver(int sender, Lane lane, Frame frame, Runnable settled)
+            throws MalformedException, BadSignatureException {
+        Envelope envelope = Envelope.parse(frame);
+        if (envelope.kind() >= (node.changes() ? EpochMessage.FIRST_KIND : SnapshotCodec.FIRST_KIND)) {
+            return deliverToEngine(sender, envelope, settled);
+        }
+        Gate now = gate;
+        if (now == null || now.context().epoch() != envelope.epoch()) {
+            if (early.hold(envelope.epoch(), new EarlyFrames.Held(sender, lane, frame))) {
+                return false;
+            }
+            now = gate;
+        }
+        Bytes key = now == null ? null : now.keys().memberKey(sender);
+        Message message =
+                now == null || key == null ? null : now.opener().open(envelope, from(sender, now.context()), key);
+        if (now != null && message != null) {
+            now.sink().take(sender, message, settled);
+        }
+        return message != null;
+    }
+
+    /**
+     * Only the keys of the newest epoch are trusted, so a signed message counts only if it names that epoch. A node
+     * that is unknown here may only exchange certificates: it may have joined in an epoch that this one has missed.
+     */
+    private boolean deliverToEngine(int sender, Envelope envelope, Runnable settled)
+            throws MalformedException, BadSignatureException {
+        EpochHistory history = known;
+        Bytes key = history.memberAround(history.epoch(), sender)
+                .map(ClusterMember::key)
+                .orElse(null);
+        if (envelope.signed() && (key == null || envelope.epoch() != history.epoch())) {
+            return false;
+        }
+        Message message = engineOpener.open(
+                envelope, from(sender, history.context(envelope.epoch())), key == null ? Bytes.EMPTY : key);
+        boolean forAnyNode = message instanceof EpochMessage.Known || message instanceof EpochMessage.Epochs;
+        if (message == null
+                || (key == null && !forAnyNode)
+                || (message.signed() && envelope.epoch() != history.epoch())) {
+            return false;
+        }
+        engine.take(sender, envelope.epoch(), message, settled);
+        return true;
+    }
+
+    private Envelope.Route from(int sender, GroupContext context) {
+        PeerIncarnations incarnations = node.incarnations();
+        return new Envelope.Route(
+                context, sender, incarnations.incarnationOf(sender), setup.self(), incarnations.incarnation());
+    }
+
+    private void open(int node, Lane lane, Frame frame, Runnable settled) {
+        boolean handedOver = false;
+        try {
+            handedOver = deliver(node, lane, frame, settled);
+        } catch (MalformedException e) {
+            setup.facts().refused(node, "malformed");
+            if (guard(node).notable()) {
+                LOG.warn("node {} sent a malformed message, which no correct node sends: {}", node, e.getMessage());
+            }
+        } catch (BadSignatureException e) {
+            setup.facts().refused(node, "bad signature");
+            if (guard(node).notable()) {
+                LOG.warn("node {} sent a message with a wrong signature: {}", node, e.getMessage());
+            }
+            if (guard(node).bad(this.node.now())) {
+                LOG.warn("node {} is cut off after too many bad signatures, the last: {}", node, e.getMessage());
+            }
+        } finally {
+            if (!handedOver) {
+                settled.run();
+            }
+        }
+    }
+
+    private SenderGuard guard(int node) {
+        return guards.computeIfAbsent(node, n -> new SenderGuard());
+    }
+
+    private static int key(int node, Lane lane) {
+        return node * Lane.values().length + lane.ordinal();
+    }
+
+    /** Logs evidence against a member: the first time, the second, fourth, eighth and so on. On the loop. */
+    public void byzantine(Effect.ReportByzantine effect) {
+        node.counters().byzantineReports.increment();
+        long count = byzantineReports.merge(effect.member(), 1L, Long::sum);
+        if (Long.bitCount(count) == 1) {
+            LOG.error(
+                    "node {} {}; its message is dropped ({} such). No correct member does this: inspect that node",
+                    effect.member(),
+                    effect.reason(),
+                    count);
+        }
+    }
+
+    /** As {@link #byzantine}, without an alarm: late messages of correct members are dropped too. On the loop. */
+    public void dropped(Effect.Dropped effect) {
+        long count = drops.merge(effect.member(), 1L, Long::sum);
+        if (Long.bitCount(count) == 1) {
+            LOG.info("a message of node {} was dropped ({} such): {}", effect.member(), count, effect.why());
+        }
+    }
+
+    /** Sends a message of the replica behind {@code from}, once write {@code afterSeq} is synced. On the loop. */
+    public void send(Gate from, int to, Message message, long afterSeq) {
+        send(new Outgoing(to, message, afterSeq, from), from.context(), from.signer());
+    }
+
+    /** As above, for the messages of one step, which share a signature if they can. On the loop. */
+    public void send(Gate from, List<Effect.Send> sends) {
+        Signer signer = from.signer();
+        if (signer == null || !from.sharesSignatures() || sends.size() == 1) {
+            sends.forEach(send -> send(from, send.to(), send.message(), send.afterSeq()));
+            return;
+        }
+        // No message is queued before its seal is complete.
+        List<Runnable> queueing = new ArrayList<>(sends.size());
+        SharedSeal shared = new SharedSeal(signer);
+        for (Effect.Send send : sends) {
+            Outgoing out = new Outgoing(send.to(), send.message(), send.afterSeq(), from);
+            Envelope.Route route = route(out, from.context());
+            if (route != null && send.message().signed()) {
+                shared = shared.isFull() ? new SharedSeal(signer) : shared;
+                Supplier<Frame> seal = shared.add(route, send.message());
+                queueing.add(() -> queue(out).add(out, seal, true));
+            } else {
+                queueing.add(() -> send(out, from.context(), signer));
+            }
+        }
+        queueing.forEach(Runnable::run);
+    }
+
+    /** Sends a message of the engine. On the loop. */
+    public void send(int to, Message message) {
+        EpochHistory history = known;
+        boolean signs = message.signed() && setup.signing();
+        Signer signer = signs ? node.signer(history, history.epoch()) : null;
+        if (!signs || signer != null) {
+            send(new Outgoing(to, message, 0, null), history.context(history.epoch()), signer);
+        }
+    }
+
+    /** {@code gate} is null for a message of the engine. */
+    private record Outgoing(int to, Message message, long afterSeq, @Nullable Gate gate) {}
+
+    private void send(Outgoing out, GroupContext context, @Nullable Signer signer) {
+        Envelope.Route route = route(out, context);
+        if (route != null) {
+            Signer by = out.message().signed() ? signer : null;
+            queue(out).add(out, () -> Envelope.seal(route, out.message(), by), by != null);
+        }
+    }
+
+    /** Null if nothing can be sent, as to a peer that was never connected. Protocols retransmit. */
+    private Envelope.@Nullable Route route(Outgoing out, GroupContext context) {
+        long receiver = node.incarnations().incarnationOf(out.to());
+        return receiver == 0 || stopped
+                ? null
+                : new Envelope.Route(context, setup.self(), node.incarnations().incarnation(), out.to(), receiver);
+    }
+
+    private SendQueue queue(Outgoing out) {
+        int to = out.to();
+        Lane lane = out.message().lane();
+        boolean held = out.afterSeq() > durable;
+        return queues.computeIfAbsent(2 * key(to, lane) + (held ? 1 : 0), k -> {
+            SendQueue fresh = new SendQueue(to, lane);
+            allQueues.add(fresh);
+            return fresh;
+        });
+    }
+
+    /** This write and all before it are synced. On the log writer's loop: held messages leave from there. */
+    public void durable(long ioSeq) {
+        durable = ioSeq;
+        allQueues.forEach(SendQueue::pump);
+    }
+
+    /**
+     * Drops everything that waits, and sends nothing more: after a failed write nothing may be promised. Any thread.
+     */
+    public void stop() {
+        stopped = true;
+        allQueues.forEach(SendQueue::pump);
+    }
+
+    /** Messages to one peer on one lane, in order. Each leaves after it is signed and its write is synced. */
+    private final class SendQueue {
+        private final int to;
+        private final Lane lane;
+        private final SerialExecutor signing;
+        private final MpscQueue<Sealed> queue = new MpscQueue<>();
+        private final AtomicInteger pumping = new AtomicInteger();
+
+        private record Sealed(long afterSeq, @Nullable Gate gate, Frame frame) {}
+
+        /** The I/O thread has to be woken for the frame anyway: signed there, it costs no second wake-up. */
+        SendQueue(int to, Lane lane) {
+            this.to = to;
+            this.lane = lane;
+            this.signing = new SerialExecutor(task -> setup.transport().prepare(to, lane, pool, task), pool);
+        }
+
+        void add(Outgoing out, Supplier<Frame> seal, boolean signed) {
+            Runnable task = () -> {
+                queue.offer(new Sealed(out.afterSeq(), out.gate(), seal.get()));
+                pump();
+            };
+            if (signed) {
+                signing.execute(task);
+            } else {
+                signing.executeHereWhenIdle(task);
+            }
+        }
+
+        /** Sends everything that may leave. Any thread; of several callers one works, for all of them. */
+        void pump() {
+            if (pumping.getAndIncrement() != 0) {
+                return;
+            }
+            int seen = 1;
+            do {
+                Sealed head = queue.peek();
+                while (head != null && (stopped || head.afterSeq <= durable)) {
+                    queue.poll();
+                    if (!stopped && (head.gate == null || head.gate.equals(gate))) {
+                        setup.transport().send(to, lane, head.frame);
+                    }
+                    head = queue.peek();
+                }
+                seen = pumping.addAndGet(-seen);
+            } while (seen != 0);
+        }
+    }
+}

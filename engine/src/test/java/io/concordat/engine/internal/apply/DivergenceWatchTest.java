@@ -1,0 +1,214 @@
+package io.concordat.engine.internal.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.api.Condition;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Roster;
+import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.Fingerprint;
+import io.concordat.engine.internal.snapshot.SnapshotMessage.Absent;
+import io.concordat.engine.internal.state.MerkleState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which members report differing states. Each letter is the state of one member; "!" marks one that is not ready. */
+class DivergenceWatchTest {
+    private final List<DivergenceWatch> members = new ArrayList<>();
+    private final List<Conditions> conditions = new ArrayList<>();
+
+    private void group(int size, boolean byzantine) {
+        Roster roster = new Roster(
+                byzantine ? "pbft" : "raft",
+                IntStream.rangeClosed(1, size)
+                        .mapToObj(node -> new ClusterMember(
+                                node, Hash.of(Bytes.utf8("key " + node)).bytes(), true, "", 0, 0, ""))
+                        .toList());
+        IntStream.range(0, size).forEach(self -> {
+            conditions.add(new Conditions());
+            members.add(new DivergenceWatch("g", self + 1, roster, byzantine, conditions.get(self)));
+        });
+    }
+
+    /** "-" for a member that does not reach this index. */
+    private void executed(long index, String states) {
+        for (int i = 0; i < states.length(); i++) {
+            if (states.charAt(i) != '-') {
+                members.get(i).keyed.own(index, index * 1_000 + states.charAt(i));
+            }
+        }
+    }
+
+    private String after(int rounds) {
+        for (int i = 0; i < rounds * members.size(); i++) {
+            int from = i % members.size();
+            members.get(from)
+                    .round((to, own) -> members.get(to - 1).received(from + 1, Fingerprint.in(own.toMessage())), false);
+        }
+        return conditions.stream()
+                .map(c -> c.holds(Condition.STATES_DIFFER) ? "!" : ".")
+                .collect(Collectors.joining());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, aaa, ...",
+        "false, aab, ..!",
+        "false, abc, !!!",
+        "false, ab-, !!.",
+        "false, ab, !!",
+        "false, aaabb, ...!!",
+        "true, aaab, ...!",
+        "true, aa-b, ...!",
+        "true, aabb, !!!!",
+        "true, abcd, !!!!",
+        "true, aaaaabc, .....!!"
+    })
+    void anIdleGroupFindsTheMembersInDoubtAndClearsThemWhenTheyAgree(boolean byzantine, String states, String unready) {
+        group(states.length(), byzantine);
+        executed(1, "a".repeat(states.length()));
+        assertThat(after(2)).doesNotContain("!");
+        executed(2, states);
+        assertThat(after(5)).isEqualTo(unready);
+        executed(3, "a".repeat(states.length()));
+        assertThat(after(2)).doesNotContain("!");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, aab, ..!",
+        "false, abc, ...",
+        "false, ab-, ...",
+        "false, ab, ..",
+        "false, aaabb, ...!!",
+        "false, aabbc, .....",
+        "true, aaab, ...!",
+        "true, aa-b, ....",
+        "true, aabb, ....",
+        "true, aaaaabc, .....!!"
+    })
+    void onlyAQuorumOfEqualStatesOutvotesAMember(boolean byzantine, String states, String outvoted) {
+        group(states.length(), byzantine);
+        executed(1, states);
+        after(2);
+        assertThat(marked(member -> member.outvoted() != null)).isEqualTo(outvoted);
+    }
+
+    private String marked(Predicate<DivergenceWatch> test) {
+        return members.stream().map(member -> test.test(member) ? "!" : ".").collect(Collectors.joining());
+    }
+
+    @Test
+    void underLoadAMemberIsOutvotedAlthoughItsPeersNeverReportTheSameNewestIndex() {
+        group(3, false);
+        for (int index = 1; index <= 300; index++) {
+            executed(index + 20, "a--");
+            executed(index + 10, "-a-");
+            executed(index, "--b");
+            if (index % 100 == 0) {
+                after(1);
+            }
+        }
+        assertThat(marked(member -> member.outvoted() != null)).isEqualTo("..!");
+    }
+
+    @Test
+    void aDisputeWithoutAMajorityLastsUntilOneSideStops() {
+        group(3, false);
+        executed(1, "ab-");
+        after(2);
+        assertThat(marked(DivergenceWatch::disputed)).isEqualTo("!!.");
+        for (int round = 0; round < 6; round++) {
+            members.get(0).round((to, own) -> {}, false);
+        }
+        assertThat(members.get(0).disputed()).isFalse();
+    }
+
+    @Test
+    void equalKeysConfirmNoStateWhoseOwnStructureWasNotCompared() {
+        group(3, false);
+        executed(1, "aaa");
+        after(2);
+        assertThat(members.get(2).confirmedFrom(1)).isFalse();
+        members.forEach(member -> member.structure.own(1, 7));
+        after(2);
+        assertThat(members.get(2).confirmedFrom(1)).isTrue();
+        assertThat(members.get(2).confirmedFrom(2)).isFalse();
+    }
+
+    @Test
+    void aMemberThatStaysFarBehindIsComparedAtEqualIndexesOnly() {
+        group(3, false);
+        for (int index = 1; index <= 20_000; index++) {
+            executed(index + 3_000, "aa-");
+            executed(index, index <= 10_000 ? "--a" : "--b");
+            if (index % 700 == 0) {
+                assertThat(after(1)).startsWith(index <= 10_000 ? "..." : "..");
+            }
+        }
+        assertThat(after(1)).isEqualTo("..!");
+    }
+
+    @Test
+    void whateverOneByzantinePeerClaimsItNeitherRaisesNorHidesAnAlarm() {
+        group(4, true);
+        Random random = new Random(1);
+        for (int index = 1; index <= 200; index++) {
+            executed(index, index <= 100 ? "aaa-" : "aab-");
+            for (DivergenceWatch member : members) {
+                long at = random.nextBoolean() ? index : random.nextLong(1, Long.MAX_VALUE);
+                long value = index <= 100 ? random.nextLong() : index * 1_000L + 'b';
+                member.received(4, new Fingerprint(random.nextInt(2), at, value));
+            }
+            assertThat(after(2)).matches(index <= 100 ? "[.]+" : "..!.");
+        }
+    }
+
+    @Test
+    void aMemberThatSamplesItsStructureRarelyStillFindsItsDifference() {
+        group(3, false);
+        for (int index = 1; index <= 7; index++) {
+            members.get(0).structure.own(index, 1);
+            members.get(1).structure.own(index, 1);
+        }
+        members.get(2).structure.own(4, 2);
+        assertThat(after(5)).isEqualTo("..!");
+    }
+
+    @Test
+    void anAnswerAboutASnapshotIsNoFingerprint() {
+        assertThat(Fingerprint.in(new Absent(1, Hash.of(Bytes.EMPTY), 0))).isNull();
+    }
+
+    @Test
+    void theFingerprintFollowsTheContentWhateverItsHistory() {
+        Random random = new Random(2);
+        MerkleState state = new MerkleState();
+        for (int i = 0; i < 20_000; i++) {
+            state.mark();
+            state.put(Bytes.utf8("k" + random.nextInt(20_000)), Bytes.utf8("v" + i));
+            state.remove(Bytes.utf8("k" + random.nextInt(20_000)));
+            if (random.nextInt(5) == 0) {
+                state.undo();
+            }
+        }
+        MerkleState copy = new MerkleState();
+        state.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {
+            copy.put(key, value);
+            return true;
+        });
+        assertThat(copy.fingerprint()).isEqualTo(state.fingerprint());
+        state.put(Bytes.utf8("ab"), Bytes.utf8("c"));
+        copy.put(Bytes.utf8("a"), Bytes.utf8("bc"));
+        assertThat(copy.fingerprint()).isNotEqualTo(state.fingerprint());
+    }
+}

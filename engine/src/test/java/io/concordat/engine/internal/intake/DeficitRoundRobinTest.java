@@ -1,0 +1,89 @@
+package io.concordat.engine.internal.intake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.intake.FairQueue.DeficitRoundRobin;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class DeficitRoundRobinTest {
+    private final DeficitRoundRobin<Tank> turns = new DeficitRoundRobin<>(Tank::new);
+    private final Map<String, Long> served = new TreeMap<>();
+
+    private static final class Tank extends DeficitRoundRobin.Flow {
+        private String name = "";
+        private long bytes;
+
+        @Override
+        boolean isEmpty() {
+            return bytes == 0;
+        }
+    }
+
+    private void waits(String name, long bytes) {
+        Tank tank = turns.flow(Bytes.utf8(name));
+        tank.name = name;
+        tank.bytes += bytes;
+        turns.waits(tank);
+    }
+
+    private String serve(long piece) {
+        Tank tank = turns.next();
+        assertThat(tank).isNotNull();
+        long taken = Math.min(piece, tank.bytes);
+        tank.bytes -= taken;
+        tank.credit -= taken;
+        served.merge(tank.name, taken, Long::sum);
+        return tank.name;
+    }
+
+    @Test
+    void largePiecesGetNoMoreBytesThanSmallOnes() {
+        waits("large", 64 << 20);
+        waits("small", 64 << 20);
+        while (served.values().stream().mapToLong(Long::longValue).sum() < 32 << 20) {
+            Tank next = turns.next();
+            assertThat(next).isNotNull();
+            serve(next.name.equals("large") ? 256 << 10 : 200);
+        }
+        assertThat(Math.abs(served.get("large") - served.get("small"))).isLessThan(512 << 10);
+    }
+
+    @Test
+    void aNewLinePassesAHundredBacklogs() {
+        for (int i = 0; i < 100; i++) {
+            waits("greedy " + i, 10 << 20);
+        }
+        for (int i = 0; i < 1_000; i++) {
+            serve(32 << 10);
+        }
+        waits("small", 300);
+        assertThat(serve(256 << 10)).isEqualTo("small");
+    }
+
+    @Test
+    void aLineThatEmptiesOftenDoesNotCountAsNew() {
+        waits("old", 10 << 20);
+        serve(64 << 10);
+        for (int i = 0; i < 4_000; i++) {
+            waits("frequent", 4 << 10);
+            serve(4 << 10);
+        }
+        assertThat(served.get("old"))
+                .as("half of it, give or take a turn")
+                .isGreaterThan(4_000L * (4 << 10) / 2 - (128 << 10));
+        assertThat(served.get("frequent")).isGreaterThan(4_000L * (4 << 10) / 2 - (256 << 10));
+    }
+
+    @Test
+    void emptyLinesAreRemoved() {
+        waits("a", 100);
+        waits("b", 100);
+        serve(100);
+        serve(100);
+        assertThat(turns.next()).isNull();
+        assertThat(turns.flows()).isEmpty();
+    }
+}
