@@ -11,6 +11,8 @@ import io.concordat.client.ClientException;
 import io.concordat.client.MemberAddress;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.forming.JoinAttempt;
+import io.concordat.node.internal.forming.Vacancy;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -13,6 +13,7 @@ import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.forming.TokenContents;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package io.concordat.node;
 
 import io.concordat.api.Node;
+import io.concordat.node.internal.member.HostedNode;
+import io.concordat.node.internal.member.StartingNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import io.concordat.node.internal.process.PortClaims;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -24,6 +24,23 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.net.NettyTransport;
+import io.concordat.node.internal.code.FirstConfiguration;
+import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.directory.EpochFiles;
+import io.concordat.node.internal.directory.NodeDirectory;
+import io.concordat.node.internal.directory.NodeKeys;
+import io.concordat.node.internal.forming.MemberStart;
+import io.concordat.node.internal.forming.SecretHolder;
+import io.concordat.node.internal.forming.SelfPromotion;
+import io.concordat.node.internal.http.HttpPort;
+import io.concordat.node.internal.member.AddressTrial;
+import io.concordat.node.internal.member.HostedNode;
+import io.concordat.node.internal.member.MissedMove;
+import io.concordat.node.internal.member.NetworkEpochs;
+import io.concordat.node.internal.member.NodeEpochs;
+import io.concordat.node.internal.member.NodeParts;
+import io.concordat.node.internal.member.Resignation;
+import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.runtime.ThreadRuntime;
 import io.concordat.storage.DataDirectory;
@@ -196,7 +213,7 @@ public final class RunningNode extends HostedNode {
     }
 
     @Override
-    void followEpoch() {
+    public void followEpoch() {
         synchronized (ports) {
             if (closed) {
                 return;

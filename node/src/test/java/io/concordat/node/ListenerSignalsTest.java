@@ -17,6 +17,7 @@ import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.ChangeFeed;
+import io.concordat.node.internal.member.HostedNode;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;

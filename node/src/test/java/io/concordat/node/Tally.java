@@ -8,13 +8,13 @@ import io.concordat.bytes.Bytes;
 import java.util.Objects;
 
 /** A user's state machine as small as it can be: keeps the last command and counts them all. */
-final class Tally implements StateMachine {
+public final class Tally implements StateMachine {
     private static final Bytes COUNT = Bytes.utf8("count");
     private static final Bytes LAST = Bytes.utf8("last");
     private final String version;
     private KeyedState state;
 
-    Tally() {
+    public Tally() {
         this("1");
     }
 

@@ -1,0 +1,95 @@
+package io.concordat.node.internal.code;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.FrameLimits;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.HostAddress;
+import io.concordat.remote.Protocols;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Whether this build can run a configuration. Refusals are {@link ConfigRefused}. */
+public final class ConfigurationChecks {
+    private ConfigurationChecks() {}
+
+    public static void ofStart(Configuration configuration) {
+        if (configuration.revision() < Revisions.OLDEST || configuration.revision() > Revisions.NEWEST) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_VERSION,
+                    "engine revision " + configuration.revision() + " is needed, and this build has " + Revisions.OLDEST
+                            + " to " + Revisions.NEWEST,
+                    "a release of Concordat that has it");
+        }
+        ConfigKeys.check(configuration.settings().values(), ConfigKey.Scope.CLUSTER, "the agreed settings");
+        for (String key : ConfigKeys.OUTSIDE_SETTINGS) {
+            if (configuration.settings().values().containsKey(key)) {
+                throw ConfigRefused.usage(key + " has no effect among the settings", "a change of the " + key);
+            }
+        }
+        String protocol = configuration.roster().protocol();
+        Protocols.checkSettings(protocol, configuration.settings());
+        Limits limits = ConfigKeys.limits(configuration.settings());
+        ofGroupLimits(
+                configuration.settings(),
+                configuration.groups().stream().map(GroupDefinition::name).toList());
+        try {
+            Protocols.named(protocol).check(configuration.membership(), configuration.settings(), limits);
+        } catch (IllegalArgumentException e) {
+            throw ConfigRefused.usage(String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    /** For a new cluster. {@code before}: of the cluster that it continues, whose values it may keep. */
+    public static void ofFrames(FrameLimits frames, @Nullable FrameLimits before) {
+        String tooLarge = before == null ? frames.violation() : frames.violationAfter(before);
+        if (tooLarge != null) {
+            throw ConfigRefused.usage(tooLarge, "limits that fit each other");
+        }
+    }
+
+    /** The check of the heap counts on each name being a group. */
+    public static void ofGroupLimits(Settings agreed, List<String> groups) {
+        for (String name : GroupLimits.byGroup(agreed).keySet()) {
+            if (!groups.contains(name)) {
+                throw ConfigRefused.usage(
+                        GroupLimits.BY_GROUP + " names '" + name + "', which is no group", "names of " + groups);
+            }
+        }
+    }
+
+    /** What a change must not bring about, although a node could start with it. */
+    public static void ofChange(Configuration next) {
+        for (GroupDefinition group : next.groups()) {
+            if (group.since() == next.epoch() && !group.name().matches("[A-Za-z0-9._-]{1,64}")) {
+                throw ConfigRefused.usage(
+                        "'" + group.name() + "' cannot be the name of a group", "letters, digits, . _ -");
+            }
+            if (group.since() == next.epoch()
+                    && group.services().stream().distinct().count()
+                            < group.services().size()) {
+                throw ConfigRefused.usage("the group '" + group.name() + "' names a service twice", "each once");
+            }
+        }
+    }
+
+    /** For members that are reached over a network. */
+    public static void ofAddresses(Configuration next) {
+        for (ClusterMember member : next.roster().members()) {
+            if (HostAddress.parse(member.host(), 0).port() != 0 || member.peerPort() == 0 || member.clientPort() == 0) {
+                throw ConfigRefused.usage(
+                        "node " + member.node() + " would have the host '" + member.host() + "' and the ports "
+                                + member.peerPort() + " and " + member.clientPort(),
+                        "a host alone, and ports from 1 to 65535");
+            }
+        }
+    }
+}

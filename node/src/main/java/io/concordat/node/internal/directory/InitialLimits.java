@@ -1,0 +1,60 @@
+package io.concordat.node.internal.directory;
+
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.HeapBudget;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The limits that init writes unless they were chosen. They are written and are no new defaults, because nodes and
+ * clients of different versions must read the same values from one file.
+ */
+public final class InitialLimits {
+    private static final String CHANGES = "changes.kept-bytes";
+    /** The bundle has room for the header of a command, such as the name of its service. */
+    private static final Map<String, String> LARGE_COMMANDS = Map.of(
+            "limits.bundle-bytes", "1540KiB",
+            "limits.client-frame-bytes", "2MiB",
+            "limits.session-pending-bytes", "2MiB");
+
+    private static final long QUEUE_OF_LARGE_COMMANDS = 12 << 20;
+
+    private InitialLimits() {}
+
+    /** A small heap keeps fewer changes for listeners. */
+    public static void addToNode(SortedMap<String, String> own) {
+        long fitting = ConfigKeys.bytes(Settings.of(own), "jvm.heap") / 32;
+        if (fitting < ConfigKeys.bytes(Settings.NONE, CHANGES)) {
+            own.putIfAbsent(CHANGES, (fitting >> 20) + "MiB");
+        }
+    }
+
+    /** Throws {@link io.concordat.files.ConfigRefused} if the chosen limits do not fit the heap. */
+    public static void addToCluster(SortedMap<String, String> agreed, int groups, Settings own) {
+        // All remote clients share one key. A quarter of limits.connections stays for the other keys.
+        long shared = 3L * ConfigKeys.limits(Settings.of(agreed)).connections() / 4;
+        agreed.putIfAbsent("limits.connections-per-client", Long.toString(shared));
+        // They all connect at once after a change of leader, and must not evict each other while they wait.
+        agreed.putIfAbsent("limits.half-open-connections", "768");
+        long heap = ConfigKeys.bytes(own, "jvm.heap");
+        // Only the groups beside main keep changes.
+        long changes = groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), heap / 2) : 0;
+        agreed.putAll(HeapBudget.fitting(agreed, groups, heap - changes));
+        HeapBudget.check(Settings.of(agreed), groups, heap);
+        allowLargeCommands(agreed);
+    }
+
+    /** Commands of 1.5 MiB, unless a limit that they depend on was chosen, or a small heap has reduced one. */
+    private static void allowLargeCommands(Map<String, String> agreed) {
+        Limits limits = ConfigKeys.limits(Settings.of(new TreeMap<>(agreed)));
+        boolean room = Math.min(limits.pendingBytes(), limits.receivingBytes()) >= QUEUE_OF_LARGE_COMMANDS
+                && limits.peerFrameBytes() >= Limits.DEFAULTS.peerFrameBytes()
+                && limits.connectionOutboundBytes() >= Limits.DEFAULTS.connectionOutboundBytes();
+        if (room && LARGE_COMMANDS.keySet().stream().noneMatch(agreed::containsKey)) {
+            agreed.putAll(LARGE_COMMANDS);
+        }
+    }
+}

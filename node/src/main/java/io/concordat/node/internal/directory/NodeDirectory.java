@@ -1,0 +1,185 @@
+package io.concordat.node.internal.directory;
+
+import io.concordat.api.StateMachine;
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.Membership;
+import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ClusterFile.GroupEntry;
+import io.concordat.files.ClusterFile.NodeEntry;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.HeapBudget;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.NettyTransport;
+import io.concordat.net.Security;
+import io.concordat.net.Security.PinnedTrust;
+import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.code.FirstConfiguration;
+import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.RocksDisk;
+import io.concordat.storage.Volume;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The files of a node with ports, and the disk and the transport that they describe. */
+public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
+    /** Throws {@link ConfigRefused}, also if the node is a member in no known epoch. */
+    public static NodeDirectory read(Path home, NodeFile own) {
+        HomeSwap.requireFinished(home);
+        ClusterFile file = ClusterFile.read(home.resolve(ClusterFile.NAME));
+        EpochFiles epochs = EpochFiles.read(home, file);
+        if (lastOf(own.node(), epochs.known()) == null) {
+            throw ConfigRefused.usage(
+                    "there is no node " + own.node() + " in " + ClusterFile.NAME,
+                    "one of "
+                            + epochs.known().roster().members().stream()
+                                    .map(ClusterMember::node)
+                                    .toList()
+                            + "; a member that was added later also needs the file epochs of another node");
+        }
+        return new NodeDirectory(home, own, epochs);
+    }
+
+    public ClusterMember self(EpochHistory history) {
+        return epochs.located(Objects.requireNonNull(lastOf(own.node(), history)), history);
+    }
+
+    /** Refuses what can be refused before anything is written, and returns the keys of the node. */
+    public NodeKeys check(MachineCatalog machines) throws StartRefused, IOException {
+        EpochHistory known = epochs.known();
+        Configuration newest = known.configuration();
+        newest = newest == null ? FirstConfiguration.of(epochs.first(), machines, null, false) : newest;
+        ConfigurationChecks.ofStart(newest);
+        HeapBudget.check(newest.settings(), newest.groups().size(), own.heapBytes());
+        for (GroupDefinition group : newest.groups()) {
+            machines.select(group, newest.settings());
+        }
+        NodeKeys keys = NodeKeys.read(home);
+        keys.of(self(known), known.epoch());
+        Roster roster = newest.roster();
+        if (roster.voters().size() == 1 && roster.voter(own.node()).isPresent()) {
+            requireData(home.resolve(NodeFile.DATA));
+        }
+        return keys;
+    }
+
+    /** Without its data, the only member would wait for ever for others to recover from. */
+    private static void requireData(Path data) throws StartRefused, IOException {
+        if (Files.notExists(data) || Volume.holdsNoFile(data)) {
+            throw new StartRefused(
+                    ErrorCode.STORAGE_FAILED,
+                    data + " is empty or missing, and there is no other node to recover from. Mount its volume or"
+                            + " restore a backup. If the node has never run, copy the file data/IDENTITY that"
+                            + " init wrote into it");
+        }
+    }
+
+    public DataDirectory lock() throws IOException {
+        return DataDirectory.open(home.resolve(NodeFile.DATA), epochs.first().id(), own.node());
+    }
+
+    public RocksDisk openDisk(DataDirectory data) throws IOException {
+        ClusterFile first = epochs.first();
+        OriginFile origin = new OriginFile(home, first);
+        RocksDisk opened = RocksDisk.open(data, own.sync(), own.reserveBytes(), disk -> {
+            origin.reconcile(data, disk);
+            Membership genesis = first.genesis();
+            for (GroupEntry group : first.groups()) {
+                RecordLog.format(disk, new GroupContext(first.id(), group.id(), genesis.epoch()), genesis, own.node());
+            }
+        });
+        try {
+            // Later epochs begin with a snapshot, so the first entry no longer matters.
+            if (epochs.known().epoch() == 0) {
+                origin.reconcile(data, opened);
+            }
+            return opened;
+        } catch (IOException | RuntimeException | Error e) {
+            NodeShutdown.closeEach(opened::abandon);
+            throw e;
+        }
+    }
+
+    /** The transport of epoch 0, with the key and the ports that this node has now. */
+    public NettyTransport transport(Configuration first, MachineCatalog machines, NodeKeys keys, boolean migrated) {
+        ClusterFile cluster = epochs.first();
+        ClusterMember self = self(epochs.known());
+        Ed25519Key key = keys.of(self, epochs.known().epoch());
+        TreeMap<Integer, InetSocketAddress> peers = new TreeMap<>();
+        TreeMap<Integer, Bytes> members = new TreeMap<>();
+        for (NodeEntry other : cluster.nodes()) {
+            peers.put(other.node(), InetSocketAddress.createUnresolved(other.host(), other.peerPort()));
+            members.put(other.node(), other.publicKey());
+        }
+        PinnedTrust trust = new PinnedTrust(members, new TreeSet<>(cluster.clients()), new TreeSet<>(cluster.admins()));
+        Security security = cluster.tls() ? Security.tls(key, trust) : Security.insecure(key.publicKey());
+        SortedMap<String, String> agreed = cluster.agreed();
+        agreed.put(NettyTransport.ENGINE, cluster.revision() + (migrated ? OriginFile.REVISION_SUFFIX : ""));
+        agreed.put(NettyTransport.MACHINES, epochs.known().epoch() == 0 ? versions(first, machines) : "none");
+        return new NettyTransport(
+                new NettyTransport.Config(
+                        self.node(),
+                        cluster.id(),
+                        agreed,
+                        listenOn(self, self.peerPort()),
+                        listenOn(self, self.clientPort()),
+                        peers,
+                        security,
+                        cluster.limits(),
+                        own.ioThreads()),
+                ConfigKeys::same);
+    }
+
+    public InetSocketAddress listenOn(ClusterMember self, int port) {
+        return InetSocketAddress.createUnresolved(own.settings().text("listen", self.host()), port);
+    }
+
+    /** Nodes in epoch 0 compare it in the handshake: with other versions a command may have another result. */
+    private static String versions(Configuration first, MachineCatalog machines) {
+        List<String> versions = new ArrayList<>();
+        for (GroupDefinition group : first.groups()) {
+            Supplier<StateMachine> selected = machines.select(group, first.settings());
+            versions.add(group.name() + " " + MachineSource.version(group.name(), selected));
+        }
+        return ClusterFile.shown(String.join(", ", versions), 64);
+    }
+
+    /** {@code node} in the newest epoch in which it is a member; null if there is none. */
+    public static @Nullable ClusterMember lastOf(int node, EpochHistory history) {
+        for (long epoch = history.epoch(); epoch >= 0; epoch--) {
+            ClusterMember member = history.roster(epoch).member(node).orElse(null);
+            if (member != null) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** The HTTP port of a node follows from its port for peers. */
+    public static int httpPort(int peerPort) {
+        return peerPort + 2;
+    }
+}

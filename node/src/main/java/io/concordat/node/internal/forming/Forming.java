@@ -1,0 +1,222 @@
+package io.concordat.node.internal.forming;
+
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
+import io.concordat.client.ClientException;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.net.GuestTransport;
+import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.Peer;
+import io.concordat.remote.internal.forming.PeerLookup;
+import io.concordat.remote.internal.forming.Question;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@link FormingRules} over the network, until an empty directory has become that of a member. */
+public final class Forming implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Forming.class);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+    private final FormingPlan plan;
+    private final ClusterFile draft;
+    private final FormingDirectory directory;
+    private final GuestTransport transport;
+    private final FormingRules rules;
+    private final Joining joining;
+    private final FormingProgress progress;
+
+    private Forming(FormingPlan plan, ClusterFile draft, FormingDirectory directory, MachineCatalog machines) {
+        this.plan = plan;
+        this.draft = draft;
+        this.directory = directory;
+        Answer.Empty own = new Answer.Empty(
+                directory.key().publicKey(), directory.programKey().publicKey(), plan.terms(draft));
+        this.rules = new FormingRules(
+                plan.founders().stream().map(Peer::name).toList(), plan.self().name(), own, plan.cluster());
+        this.progress = new FormingProgress(plan.self().name() + " has no cluster yet");
+        this.joining = new Joining(plan, own, machines, progress);
+        this.transport = new GuestTransport(plan.secret(), directory.key());
+    }
+
+    /** Checks the plan, locks the directory and opens the port. Throws {@link ConfigRefused}. */
+    static Forming open(Path home, FormingPlan plan, SortedMap<String, Supplier<StateMachine>> hosted)
+            throws IOException, StartRefused {
+        ClusterFile draft = plan.draft(hosted.keySet());
+        MachineCatalog machines = new MachineCatalog(hosted, true);
+        draft.groups()
+                .forEach(group ->
+                        machines.select(machines.inFirstEpoch(group, draft.settings(), null, false), draft.settings()));
+        FormingDirectory directory = FormingDirectory.open(home);
+        Forming forming = null;
+        try {
+            forming = new Forming(plan, draft, directory, machines);
+            Peer self = plan.self();
+            String host = plan.own().getOrDefault("listen", self.address().host());
+            forming.transport.listen(
+                    InetSocketAddress.createUnresolved(host, self.address().port()), forming::answer);
+            return forming;
+        } catch (RuntimeException | Error e) {
+            NodeShutdown.closeEach(forming, directory);
+            if (e.getCause() instanceof BindException port) {
+                // The advice for a stored directory names files that are not there yet.
+                String cause = String.valueOf(port.getMessage()).replaceFirst("\\. (Stop|Correct) the .*", "");
+                throw new StartRefused(
+                        ErrorCode.NOT_READY,
+                        cause + ". Free the port, correct the address of " + plan.self() + ", or set listen=0.0.0.0",
+                        port);
+            }
+            throw e;
+        }
+    }
+
+    private synchronized Bytes answer(Bytes question) throws MalformedException {
+        return rules.answer(Question.decode(question)).encode();
+    }
+
+    FormingProgress progress() {
+        return progress;
+    }
+
+    /** Blocks until the directory is stored, or {@link #progress} is stopped: then it returns false. */
+    public boolean run() throws IOException {
+        Duration pause = FIRST_PAUSE;
+        while (!progress.isStopped()) {
+            FormingRules.Decision decision = round();
+            // In this order: a join removes its mark after it has stored the directory.
+            boolean joins = JoinAttempt.hasBegunIn(directory.home());
+            if (FormingDirectory.isStored(directory.home())) {
+                progress.reaches(plan.self().name() + " has joined with a token", "it starts");
+                return true;
+            } else if (joins) {
+                progress.waitsFor("`concordat join` has begun in its directory. If it was interrupted, repeat it");
+                progress.pause(LONGEST_PAUSE);
+            } else if (decision instanceof FormingRules.Form form) {
+                form(form.founders());
+                return true;
+            } else if (decision instanceof FormingRules.Adopt adopt) {
+                if (adopt(adopt.cluster())) {
+                    return true;
+                }
+                progress.pause(LONGEST_PAUSE);
+            } else if (decision instanceof FormingRules.Wait wait
+                    && !wait.reasons().isEmpty()) {
+                progress.waitsFor(withAdvice(String.join("; ", wait.reasons())));
+                progress.pause(pause);
+                pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.plus(FIRST_PAUSE) : pause;
+            }
+        }
+        return false;
+    }
+
+    private String withAdvice(String reasons) {
+        Peer self = plan.self();
+        return reasons.contains(SecretHolder.REVOKED)
+                ? reasons + ". An administrator admits this node with `concordat member replace " + self.name()
+                        + "`, or as a further member with `concordat member add --promote --name " + self.name()
+                        + " --host " + self.address() + "`. Then run `concordat join TOKEN " + directory.home()
+                        + "` here"
+                : reasons;
+    }
+
+    private FormingRules.Decision round() {
+        List<Question> questions;
+        synchronized (this) {
+            questions = rules.beginRound();
+        }
+        Map<String, Answer> answers = new ConcurrentHashMap<>();
+        // Each question ends within seconds.
+        CompletableFuture<?> all = CompletableFuture.allOf(questions.stream()
+                .map(question -> ask(question).thenAccept(answer -> answers.put(question.to(), answer)))
+                .toArray(CompletableFuture<?>[]::new));
+        if (!progress.await(all)) {
+            return new FormingRules.Wait(List.of());
+        }
+        synchronized (this) {
+            return rules.endRound(answers);
+        }
+    }
+
+    private CompletableFuture<Answer> ask(Question question) {
+        Peer peer = plan.founders().stream()
+                .filter(founder -> founder.name().equals(question.to()))
+                .findFirst()
+                .orElseThrow();
+        return PeerLookup.ask(transport, peer, question)
+                .thenApply(answer -> answer instanceof Answer.None none
+                        ? new Answer.None(none.reason() + " (" + peer.address() + ")", none.refused())
+                        : answer);
+    }
+
+    private void form(List<Answer.Empty> founders) throws IOException {
+        byte[] id = new byte[16];
+        new SecureRandom().nextBytes(id);
+        ClusterFile first = plan.first(draft, Bytes.wrap(id), founders);
+        store(new Answer.Formed(first, first.history()), 1);
+        LOG.info(
+                "{} has formed cluster {} of {}", plan.self().name(), first.id().toHex(), plan.founders());
+    }
+
+    private boolean adopt(Answer.Formed found) throws IOException {
+        Answer.Formed cluster = found;
+        if (own(cluster).isEmpty()) {
+            try {
+                cluster = joining.join(found, directory.home());
+            } catch (ClientException e) {
+                progress.waitsFor("it cannot join cluster " + found.first().id().toHex() + ": " + e.getMessage());
+                return false;
+            }
+        }
+        ClusterMember self = own(cluster).orElse(null);
+        if (self == null) {
+            return false;
+        }
+        store(cluster, self.node());
+        LOG.info(
+                "{} is node {} of cluster {}",
+                plan.self().name(),
+                self.node(),
+                cluster.first().id().toHex());
+        return true;
+    }
+
+    private void store(Answer.Formed cluster, int node) throws IOException {
+        directory.store(cluster, node, plan.stored());
+        progress.reaches(
+                plan.self().name() + " is node " + node + " of cluster "
+                        + cluster.first().id().toHex(),
+                "it starts, and waits for a quorum");
+    }
+
+    private Optional<ClusterMember> own(Answer.Formed cluster) {
+        return cluster.history().roster().members().stream()
+                .filter(member -> member.key().equals(directory.key().publicKey()))
+                .findFirst();
+    }
+
+    /** Frees the port and the directory. */
+    @Override
+    public void close() {
+        NodeShutdown.closeEach(transport, directory);
+    }
+}

@@ -1,0 +1,164 @@
+package io.concordat.node.internal.forming;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.Question;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node with an empty directory forms a cluster, adopts one, or waits. It has no clock and no I/O. The
+ * node asks all other founders in rounds. Not thread-safe.
+ *
+ * <p>No founder has one cluster while another founder has a second one, whichever disks are lost:
+ *
+ * <ol>
+ *   <li>Only the first founder forms, and only after all founders were empty in two rounds in a row, with the same
+ *       keys. A key is lost with its directory, so there was a moment between the rounds at which no founder had a
+ *       cluster.
+ *   <li>A founder that answers the second round discards the answers to its own open round. They may come from a disk
+ *       that was lost before that moment.
+ *   <li>A node names a cluster only after it has stored it, and is never empty again under that key.
+ * </ol>
+ */
+final class FormingRules {
+    private final List<String> founders;
+    private final String self;
+    private final Answer.Empty own;
+    private final @Nullable Bytes cluster;
+
+    /** All founders in their order, if they were empty in the previous round. */
+    private @Nullable List<Answer.Empty> emptyBefore;
+
+    private boolean outdated;
+    private boolean decided;
+
+    /** The result of a round. */
+    sealed interface Decision {}
+
+    /** Ask again; at once if there is no reason. */
+    record Wait(List<String> reasons) implements Decision {}
+
+    /** Store a new cluster of these founders, which are in the order of the list. */
+    record Form(List<Answer.Empty> founders) implements Decision {}
+
+    /** Store this cluster, after joining it if it lacks this node's key. */
+    record Adopt(Answer.Formed cluster) implements Decision {}
+
+    /** {@code cluster} is the only one that this node may adopt; null also allows forming. */
+    FormingRules(List<String> founders, String self, Answer.Empty own, @Nullable Bytes cluster) {
+        this.founders = List.copyOf(founders);
+        this.self = self;
+        this.own = own;
+        this.cluster = cluster;
+    }
+
+    /** Begins a round, and returns its questions. A decision that has not been stored is dropped. */
+    List<Question> beginRound() {
+        outdated = false;
+        decided = false;
+        return others().stream()
+                .map(name -> new Question(self, name, emptyBefore != null))
+                .toList();
+    }
+
+    Answer answer(Question question) {
+        if (!question.from().isEmpty() && !question.to().equals(self)) {
+            return new Answer.None("the node at this address is called " + self, false);
+        }
+        if (decided) {
+            return new Answer.None("it is about to start", false);
+        }
+        if (cluster != null) {
+            return new Answer.None("it waits for cluster " + cluster.toHex(), false);
+        }
+        outdated |= question.last();
+        return own;
+    }
+
+    /** Ends the round. {@code answers} has one for each of its questions, by the name of the receiver. */
+    Decision endRound(Map<String, Answer> answers) {
+        List<Answer.Empty> before = emptyBefore;
+        emptyBefore = null;
+        Decision decision = outdated ? new Wait(List.of()) : decide(answers, before);
+        decided = !(decision instanceof Wait);
+        return decision;
+    }
+
+    private Decision decide(Map<String, Answer> answers, @Nullable List<Answer.Empty> before) {
+        List<Answer.Formed> formed = new ArrayList<>();
+        List<Answer.Empty> empty = new ArrayList<>(List.of(own));
+        List<String> reasons = new ArrayList<>();
+        for (String name : others()) {
+            Answer answer = Objects.requireNonNull(answers.get(name));
+            String obstacle = obstacle(answer);
+            if (obstacle != null) {
+                reasons.add(name + ": " + obstacle);
+            } else if (answer instanceof Answer.Formed found) {
+                formed.add(found);
+            } else {
+                empty.add((Answer.Empty) answer);
+            }
+        }
+        if (!formed.isEmpty()) {
+            return adopt(formed);
+        }
+        if (cluster != null) {
+            reasons.add("no peer has cluster " + cluster.toHex());
+        } else if (reasons.isEmpty() && !self.equals(founders.get(0))) {
+            reasons.add("the first founder, " + founders.get(0) + ", has not formed the cluster yet");
+        } else if (empty.stream().map(Answer.Empty::key).distinct().count() < empty.size()) {
+            reasons.add("two founders have the same key; empty the directory that is a copy");
+        } else if (reasons.isEmpty() && empty.equals(before)) {
+            return new Form(List.copyOf(empty));
+        } else if (reasons.isEmpty()) {
+            emptyBefore = empty;
+        }
+        return new Wait(List.copyOf(reasons));
+    }
+
+    private static Decision adopt(List<Answer.Formed> formed) {
+        List<String> ids = formed.stream()
+                .map(each -> each.first().id().toHex())
+                .distinct()
+                .toList();
+        return ids.size() > 1
+                ? new Wait(List.of("the peers belong to the clusters " + ids + "; choose one with form.cluster-id"))
+                : new Adopt(formed.stream()
+                        .max(Comparator.comparingLong(each -> each.history().epoch()))
+                        .orElseThrow());
+    }
+
+    private @Nullable String obstacle(Answer answer) {
+        if (answer instanceof Answer.None none) {
+            return none.reason();
+        } else if (answer instanceof Answer.Formed formed) {
+            return cluster == null || cluster.equals(formed.first().id())
+                    ? null
+                    : "it belongs to cluster " + formed.first().id().toHex();
+        }
+        Map<String, String> theirs = ((Answer.Empty) answer).terms();
+        SortedSet<String> keys = new TreeSet<>(theirs.keySet());
+        keys.addAll(own.terms().keySet());
+        List<String> differences = keys.stream()
+                .filter(key -> !Objects.equals(theirs.get(key), own.terms().get(key)))
+                .map(key -> key + " is " + shown(theirs.get(key)) + " there and "
+                        + shown(own.terms().get(key)) + " here")
+                .toList();
+        return differences.isEmpty() ? null : String.join(", ", differences);
+    }
+
+    private static String shown(@Nullable String value) {
+        return value == null ? "the default" : "'" + value + "'";
+    }
+
+    private List<String> others() {
+        return founders.stream().filter(name -> !name.equals(self)).toList();
+    }
+}

@@ -1,0 +1,261 @@
+package io.concordat.node.internal.forming;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Invitation;
+import io.concordat.client.ClientException;
+import io.concordat.client.internal.Futures;
+import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
+import io.concordat.files.AddressOverrides;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.HeapBudget;
+import io.concordat.files.NewMember;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.SecretFile;
+import io.concordat.node.ClusterInit;
+import io.concordat.node.Invitations;
+import io.concordat.node.internal.directory.InitialLimits;
+import io.concordat.remote.ConcordatAdmin;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.Volume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of {@link Invitations#join}. The new keys are durable before the cluster enrols them, so the token is
+ * never used up for keys that a crash has lost.
+ */
+public final class JoinAttempt {
+    /** Marks a directory whose keys an attempt has drawn. No other files are ever taken over or deleted. */
+    private static final String BEGUN = "joining";
+
+    private static final Duration POLL = Duration.ofMillis(400);
+
+    private final TokenContents token;
+    private final Path directory;
+    private final Duration timeout;
+    private final int node;
+
+    public JoinAttempt(TokenContents token, Path directory, Duration timeout) {
+        this.token = token;
+        this.directory = directory;
+        this.timeout = timeout;
+        this.node = token.invitation().node();
+    }
+
+    public ClusterMember run(Map<String, String> settings) throws IOException {
+        try {
+            Settings own = checked(settings);
+            AddressOverrides.read(directory);
+            boolean existed = Files.exists(directory);
+            boolean resumed = begin();
+            NewMember member = keys(own);
+            EpochHistory history = resumed ? enrolled(member) : null;
+            try {
+                history = history == null ? enrol(member) : history;
+            } catch (ClientException e) {
+                if (!resumed && e.code() != ErrorCode.TIMEOUT) {
+                    undo(existed);
+                }
+                throw e;
+            }
+            if (Files.notExists(directory.resolve(NodeFile.NAME)) || !resumed) {
+                ClusterInit.join(directory, token.first(), history, member);
+            }
+            Files.deleteIfExists(directory.resolve(BEGUN));
+            return history.roster().member(node).orElseThrow();
+        } catch (ConfigRefused e) {
+            throw new ClientException(
+                    e.code(), String.valueOf(e.asIllegalArgument().getMessage()));
+        }
+    }
+
+    private Settings checked(Map<String, String> settings) {
+        TreeMap<String, String> own = new TreeMap<>(settings);
+        ConfigKeys.check(own, ConfigKey.Scope.NODE, NodeFile.NAME);
+        InitialLimits.addToNode(own);
+        Configuration agreed = token.configuration();
+        HeapBudget.check(agreed.settings(), agreed.groups().size(), ConfigKeys.bytes(Settings.of(own), "jvm.heap"));
+        return Settings.of(own);
+    }
+
+    /** Returns whether an earlier attempt for this node has begun here. */
+    private boolean begin() throws IOException {
+        Path mark = directory.resolve(BEGUN);
+        String whose = token.first().id().toHex() + " " + node + "\n";
+        if (Files.isRegularFile(mark)) {
+            if (Files.size(mark) == 0 && Files.notExists(directory.resolve(NodeFile.NAME))) {
+                Files.writeString(mark, whose);
+            }
+            if (Files.size(mark) == whose.length() && Files.readString(mark).equals(whose)) {
+                return true;
+            }
+        }
+        if (Files.exists(directory.resolve(NodeFile.NAME))) {
+            throw ConfigRefused.usage(
+                    directory + " is not empty: it is the directory of a node; nothing was touched",
+                    "`concordat node " + directory + "` to start that node, or an empty directory for a new one");
+        }
+        if (hasBegunIn(directory)) {
+            throw ConfigRefused.usage(
+                    directory + " is not empty: a join with the token of another node has begun there;"
+                            + " nothing was touched",
+                    "that token again, or an emptied directory if that node was removed");
+        }
+        if (Files.exists(directory)
+                && !(Files.isDirectory(directory) && (isEmpty() || FormingDirectory.onlyWaits(directory)))) {
+            throw ConfigRefused.usage(directory + " is not empty; nothing was touched", "a new or empty directory");
+        }
+        DurableFiles.createDirectories(directory);
+        Files.writeString(mark, whose);
+        DurableFiles.sync(mark);
+        DurableFiles.sync(directory);
+        return false;
+    }
+
+    /** Whether an attempt is under way in {@code directory}, or was interrupted. */
+    static boolean hasBegunIn(Path directory) {
+        return directory.resolve(BEGUN).toFile().length() > 0;
+    }
+
+    /** A volume may be mounted for the data, and the members may have addresses that the token does not know. */
+    private boolean isEmpty() throws IOException {
+        for (Path entry : Volume.list(directory)) {
+            boolean volume = entry.endsWith(NodeFile.DATA)
+                    && Files.isDirectory(entry)
+                    && Volume.list(entry).isEmpty();
+            if (!volume && !entry.endsWith(AddressOverrides.NAME)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private NewMember keys(Settings own) throws IOException {
+        SecureRandom random = new SecureRandom();
+        Path key = directory.resolve(NodeFile.KEY_FILE);
+        Path client = directory.resolve(ClientFile.NAME);
+        if (isMissing(key)) {
+            Ed25519Key.generate(random).write(key);
+        }
+        if (isMissing(client)) {
+            SecretFile.create(client, new ClientFile(Ed25519Key.generate(random), false).write());
+        }
+        DurableFiles.sync(directory);
+        return new NewMember(node, Ed25519Key.read(key), ClientFile.read(client), own);
+    }
+
+    /** Deletes the empty file that a crash may leave. */
+    private static boolean isMissing(Path file) throws IOException {
+        return Files.notExists(file) || (Files.size(file) == 0 && Files.deleteIfExists(file));
+    }
+
+    private void undo(boolean existed) throws IOException {
+        for (String name : new String[] {NodeFile.KEY_FILE, ClientFile.NAME, BEGUN}) {
+            Files.delete(directory.resolve(name));
+        }
+        if (!existed) {
+            Files.delete(directory);
+        }
+    }
+
+    /** The change revokes the key of the token. So only the new client key can see its result. */
+    private EpochHistory enrol(NewMember member) {
+        AtomicBoolean proposed = new AtomicBoolean();
+        try (ConcordatAdmin invited = connect(new ClientFile(token.key(), false))) {
+            CompletableFuture<Configuration> change = invited.changes()
+                    .change(
+                            next -> {
+                                Configuration joined = joined(next, member);
+                                proposed.set(true);
+                                return joined;
+                            },
+                            timeout);
+            while (true) {
+                Futures.await(change, POLL);
+                boolean ended = change.isDone();
+                EpochHistory history = proposed.get() ? enrolled(member) : null;
+                if (history != null) {
+                    return history;
+                }
+                if (ended) {
+                    throw failure(change);
+                }
+            }
+        }
+    }
+
+    private Configuration joined(Configuration next, NewMember member) {
+        if (isEnrolled(next, member)) {
+            return next;
+        }
+        if (Invitation.of(next, token.key().publicKey()).isEmpty()) {
+            throw new ClientException(ErrorCode.WRONG_IDENTITY, "the key of the token is not enrolled");
+        }
+        return token.invitation()
+                .joined(next, member.key().publicKey(), client(member).key().publicKey());
+    }
+
+    private ClientException failure(CompletableFuture<Configuration> change) {
+        try {
+            change.join();
+            return new ClientException(ErrorCode.TIMEOUT, "the keys are enrolled, but no member answers; join again");
+        } catch (CompletionException e) {
+            if (!(Futures.cause(e) instanceof ClientException cause)) {
+                throw e;
+            }
+            if (cause.code() != ErrorCode.WRONG_IDENTITY) {
+                return cause;
+            }
+            // The clocks of the members decide, and this one may differ.
+            String why = String.valueOf(cause.getMessage()).contains(Invitation.EXPIRED)
+                    ? Invitation.EXPIRED + token.expires()
+                    : "was used already, or withdrawn";
+            return new ClientException(
+                    ErrorCode.WRONG_IDENTITY,
+                    "the token for node " + node + " " + why + "; `member add` prints a new one");
+        }
+    }
+
+    /** The epochs up to one in which {@code member} has its keys; null if no node proves such an epoch. */
+    private @Nullable EpochHistory enrolled(NewMember member) {
+        try (ConcordatAdmin own = connect(client(member))) {
+            Futures.await(own.changes().refresh(timeout), timeout);
+            EpochHistory history = own.history();
+            Configuration newest = history.configuration();
+            return newest != null && isEnrolled(newest, member) ? history : null;
+        }
+    }
+
+    private boolean isEnrolled(Configuration configuration, NewMember member) {
+        return configuration
+                .roster()
+                .member(node)
+                .filter(found -> found.key().equals(member.key().publicKey()))
+                .isPresent();
+    }
+
+    private static ClientFile client(NewMember member) {
+        return Objects.requireNonNull(member.client());
+    }
+
+    private ConcordatAdmin connect(ClientFile identity) {
+        return ConcordatAdmin.open(directory, token.first(), token.history(), identity, timeout);
+    }
+}

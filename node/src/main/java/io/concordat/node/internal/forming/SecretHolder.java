@@ -1,0 +1,124 @@
+package io.concordat.node.internal.forming;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.client.ClientException;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigKeys;
+import io.concordat.net.ClusterSecret;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.GuestService;
+import io.concordat.node.internal.member.NetworkEpochs;
+import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.FormSettings;
+import io.concordat.remote.internal.forming.Question;
+import io.concordat.runtime.internal.OwnedThreads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a running node does with the secret. It names its cluster to founders, joiners and clients that prove the
+ * secret. If it has joined by itself, it becomes a voter when it has caught up.
+ */
+public final class SecretHolder implements AutoCloseable {
+    static final String REVOKED = "the cluster has revoked this secret, or was not formed with it";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SecretHolder.class);
+    private static final Duration ATTEMPT = Duration.ofSeconds(15);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final NetworkEpochs epochs;
+    private final ClusterFile first;
+    private final Ed25519Key administrator;
+    private final FormingProgress progress;
+    private final OwnedThreads threads = new OwnedThreads();
+
+    private SecretHolder(NetworkEpochs epochs, ClusterSecret secret) {
+        this.epochs = epochs;
+        this.first = epochs.directory.epochs().first();
+        this.administrator = secret.administrator(first.id());
+        this.progress = new FormingProgress("node " + epochs.self().node() + " is still a learner");
+    }
+
+    /** Null if the node has no secret. Call it before the transport starts. */
+    public static @Nullable SecretHolder of(NetworkEpochs epochs) {
+        String file = ConfigKeys.text(epochs.directory.own().settings(), FormSettings.SECRET_FILE);
+        if (file.isEmpty()) {
+            return null;
+        }
+        ClusterSecret secret = FormingPlan.secret(file);
+        SecretHolder holder = new SecretHolder(epochs, secret);
+        if (holder.answer() instanceof Answer.None none && none.refused()) {
+            LOG.warn("The secret in {} has no effect: {}. No node can join with it.", file, none.reason());
+        }
+        epochs.transport.serve(new GuestService(secret, holder::answer));
+        return holder;
+    }
+
+    private Bytes answer(Bytes question) throws MalformedException {
+        Question.decode(question);
+        return answer().encode();
+    }
+
+    private Answer answer() {
+        EpochHistory history = epochs.known();
+        if (history.epoch() > 0 && history.configuration() == null) {
+            return new Answer.None("it is catching up", false);
+        }
+        Answer.Formed cluster = new Answer.Formed(first, history);
+        return cluster.clients().stream().anyMatch(client -> client.key().equals(administrator.publicKey()))
+                ? cluster
+                : new Answer.None(REVOKED, true);
+    }
+
+    /** Continues a join in the background, also after a restart. */
+    public void finishJoining() {
+        Path marker = epochs.directory.home().resolve(FormingDirectory.JOINING);
+        // `concordat join` writes a marker with content, and its token decides about the promotion.
+        if (Files.exists(marker) && marker.toFile().length() == 0) {
+            threads.create("concordat-joining", () -> promote(marker)).start();
+        }
+    }
+
+    private void promote(Path marker) {
+        int node = epochs.self().node();
+        ClientFile identity = new ClientFile(administrator, true);
+        try (ConcordatAdmin admin =
+                ConcordatAdmin.open(epochs.directory.home(), first, epochs.known(), identity, ATTEMPT)) {
+            while (isLearner(node) && !progress.isStopped()) {
+                try {
+                    progress.resultOf(admin.changes().promote(node, ATTEMPT));
+                    LOG.info("node {} has caught up and is a voter now", node);
+                    break;
+                } catch (ClientException e) {
+                    progress.waitsFor(String.valueOf(e.getMessage()));
+                    progress.pause(PAUSE);
+                }
+            }
+            if (!progress.isStopped()) {
+                Files.deleteIfExists(marker);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Node {} has not finished joining: {}. See `concordat member ls`.", node, e.toString());
+        }
+    }
+
+    private boolean isLearner(int node) {
+        return !epochs.known().roster().member(node).map(ClusterMember::voter).orElse(true);
+    }
+
+    @Override
+    public void close() {
+        progress.stop();
+        threads.awaitEnd(Duration.ofSeconds(10));
+    }
+}

@@ -1,0 +1,131 @@
+package io.concordat.node.internal.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CodecException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the first request of a connection and closes it. Netty's decoder bounds the size of the request. */
+final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+    private static final int REQUEST_SECONDS = 5;
+    private static final int ANSWER_SECONDS = 30;
+    /** The status page shows texts of other members. Even as markup, they could run and load nothing. */
+    private static final String OWN_FILES_ONLY = "default-src 'none'; script-src 'self'; style-src 'self';"
+            + " connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'";
+
+    private final Function<String, Answer> pages;
+    private @Nullable Future<?> deadline;
+    private @Nullable HttpRequest request;
+    private boolean answered;
+
+    record Answer(int status, String type, String body) {
+        static Answer text(int status, String line) {
+            return new Answer(status, "text/plain; charset=utf-8", line + "\n");
+        }
+    }
+
+    HttpExchange(Function<String, Answer> pages) {
+        super(HttpObject.class);
+        this.pages = pages;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        closeAfter(ctx, REQUEST_SECONDS);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        cancelDeadline();
+    }
+
+    private void closeAfter(ChannelHandlerContext ctx, int seconds) {
+        cancelDeadline();
+        deadline = ctx.executor().schedule(() -> close(ctx), seconds, TimeUnit.SECONDS);
+    }
+
+    private void cancelDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    private static void close(ChannelHandlerContext ctx) {
+        ChannelFuture unused = ctx.close();
+    }
+
+    /** A body is read and dropped: closing with unread bytes would reset the connection and lose the answer. */
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
+        if (answered) {
+            return;
+        }
+        if (part instanceof HttpRequest head) {
+            request = head;
+        }
+        if (part.decoderResult().isFailure()) {
+            send(ctx, Answer.text(400, "the request is malformed or too long"));
+        } else if (part instanceof LastHttpContent && request != null) {
+            send(ctx, answer(request));
+        }
+    }
+
+    private Answer answer(HttpRequest asked) {
+        if (!asked.method().equals(HttpMethod.GET) && !asked.method().equals(HttpMethod.HEAD)) {
+            return Answer.text(405, "only GET");
+        }
+        try {
+            return pages.apply(String.valueOf(new URI(asked.uri()).getPath()));
+        } catch (URISyntaxException e) {
+            return Answer.text(400, "the path is malformed");
+        }
+    }
+
+    /** The codec leaves out the body of an answer to HEAD. */
+    private void send(ChannelHandlerContext ctx, Answer answer) {
+        answered = true;
+        ctx.channel().config().setAutoRead(false);
+        closeAfter(ctx, ANSWER_SECONDS);
+        byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+        FullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(body));
+        response.headers()
+                .set("Content-Type", answer.type())
+                .setInt("Content-Length", body.length)
+                .set("Allow", "GET, HEAD")
+                .set("Cache-Control", "no-store")
+                .set("X-Content-Type-Options", "nosniff")
+                .set("Content-Security-Policy", OWN_FILES_ONLY)
+                .set("Connection", "close");
+        ChannelFuture unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (!(cause instanceof IOException || cause instanceof CodecException)) {
+            LOG.warn("An HTTP request has failed, and its connection is closed.", cause);
+        }
+        close(ctx);
+    }
+}

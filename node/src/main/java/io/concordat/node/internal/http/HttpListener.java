@@ -1,0 +1,85 @@
+package io.concordat.node.internal.http;
+
+import io.concordat.error.internal.Causes;
+import io.concordat.runtime.internal.OwnedThreads;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * A small HTTP server on one thread. The server of the JDK takes its limits from system properties, which it would
+ * share with the servers of the program that hosts the node.
+ */
+final class HttpListener implements AutoCloseable {
+    static final int MAX_CONNECTIONS = 100;
+
+    private final OwnedThreads threads = new OwnedThreads();
+    private final EventLoopGroup group = oneThread();
+    /** The oldest first. Confined to the thread of {@link #group}. */
+    private final Set<Channel> open = new LinkedHashSet<>();
+
+    /** {@code pages} gets the path of a request. */
+    HttpListener(InetSocketAddress address, Function<String, HttpExchange.Answer> pages) throws IOException {
+        ChannelFuture bound = new ServerBootstrap()
+                .group(group)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        admit(channel);
+                        channel.pipeline().addLast(new HttpServerCodec(), new HttpExchange(pages));
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            close();
+            throw new IOException(
+                    address.isUnresolved() ? "the name does not resolve" : Causes.plain(bound.cause()), bound.cause());
+        }
+    }
+
+    @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement
+    private EventLoopGroup oneThread() {
+        ThreadFactory netty = new DefaultThreadFactory("concordat-http", true);
+        // As with the server of the JDK, a program may return from main and go on serving.
+        boolean daemon = Thread.currentThread().isDaemon();
+        ThreadFactory owned = task -> {
+            Thread thread = threads.adopt(netty.newThread(task));
+            thread.setDaemon(daemon);
+            return thread;
+        };
+        return new io.netty.channel.nio.NioEventLoopGroup(1, owned);
+    }
+
+    /** Evicts the oldest connection, so that idle ones cannot keep a health check out. */
+    private void admit(Channel channel) {
+        open.removeIf(other -> !other.isOpen());
+        if (open.size() >= MAX_CONNECTIONS) {
+            ChannelFuture unused = open.iterator().next().close();
+        }
+        open.add(channel);
+    }
+
+    @Override
+    public void close() {
+        Future<?> unused = group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        threads.awaitEnd(Duration.ofSeconds(5));
+    }
+}

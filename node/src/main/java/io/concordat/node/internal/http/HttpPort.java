@@ -1,0 +1,136 @@
+package io.concordat.node.internal.http;
+
+import io.concordat.api.Condition;
+import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.error.internal.Advice;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.NodeFile;
+import io.concordat.node.Json;
+import io.concordat.node.NodeMetrics;
+import io.concordat.node.internal.directory.NodeDirectory;
+import io.concordat.node.internal.http.HttpExchange.Answer;
+import io.concordat.node.internal.member.HostedNode;
+import io.concordat.node.internal.meters.DiskSpace;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The endpoints for monitoring systems: {@code /metrics} for Prometheus, {@code /livez}, {@code /readyz}, {@code
+ * /status}; and the {@link StatusPage}.
+ */
+public final class HttpPort implements AutoCloseable {
+    private final StatusPage statusPage;
+    private final HttpListener server;
+    private final PrometheusExport prometheus = PrometheusExport.create();
+    private final MeterRegistry registry = prometheus.registry();
+    private final JvmGcMetrics garbage = new JvmGcMetrics();
+
+    private HttpPort(InetSocketAddress address, HostedNode node, NodeDirectory directory) throws IOException {
+        long reserve = ConfigKeys.bytes(directory.own().settings(), "disk.reserve");
+        this.statusPage =
+                new StatusPage(node, () -> DiskSpace.of(directory.home().resolve(NodeFile.DATA), reserve));
+        this.server = new HttpListener(address, path -> page(path, node));
+        statusPage.start();
+        diskGauge(
+                "free",
+                "usable space on the file system of the data",
+                node,
+                disk -> disk.known() ? disk.free() : Double.NaN);
+        diskGauge("reserve", "disk.reserve: below it, the node takes no commands", node, DiskSpace::reserve);
+        new NodeMetrics(node).bindTo(registry);
+        new JvmMemoryMetrics().bindTo(registry);
+        new ProcessorMetrics().bindTo(registry);
+        garbage.bindTo(registry);
+    }
+
+    private void diskGauge(String name, String help, HostedNode node, ToDoubleFunction<DiskSpace> value) {
+        Gauge.builder("concordat.disk." + name + ".bytes", statusPage, page -> value.applyAsDouble(page.disk()))
+                .description(help)
+                .tag("node", Integer.toString(node.id()))
+                .register(registry);
+    }
+
+    /** Null unless {@code http.enabled} is set. Throws {@link StartRefused} when the port is taken. */
+    public static @Nullable HttpPort open(HostedNode node, NodeDirectory directory, int peerPort) throws StartRefused {
+        Settings settings = directory.own().settings();
+        if (!settings.flag("http.enabled", false)) {
+            return null;
+        }
+
+        String host = ConfigKeys.text(settings, "http.listen");
+        int port = NodeDirectory.httpPort(peerPort);
+        try {
+            return new HttpPort(new InetSocketAddress(host, port), node, directory);
+        } catch (IOException e) {
+            throw new StartRefused(
+                    ErrorCode.USAGE,
+                    Advice.with(
+                            "the HTTP port " + host + ":" + port + " cannot be opened: " + e.getMessage(),
+                            "Free that port, or change http.listen or http.enabled in node.toml."),
+                    e);
+        }
+    }
+
+    private Answer page(String path, HostedNode node) {
+        return switch (path) {
+            case "/metrics" ->
+                new Answer(
+                        200,
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        prometheus.text().get());
+            case "/livez" ->
+                node.host.failed() ? Answer.text(503, "the node has failed, see its log") : Answer.text(200, "ok");
+            case "/readyz" -> ready(node);
+            case "/status" -> new Answer(200, "application/json", status(node) + "\n");
+            default ->
+                Objects.requireNonNullElse(
+                        statusPage.answer(path),
+                        Answer.text(404, "there are /, /metrics, /livez, /readyz and /status"));
+        };
+    }
+
+    private static Answer ready(HostedNode node) {
+        List<String> waiting =
+                node.conditions().stream().map(Condition::toString).toList();
+        return waiting.isEmpty() ? Answer.text(200, "ready") : Answer.text(503, String.join("\n", waiting));
+    }
+
+    private static String status(HostedNode node) {
+        List<Map<String, Object>> groups = new ArrayList<>();
+        for (StatusReply status : node.metrics().values()) {
+            Map<String, Object> group = Json.object("group", status.getGroup(), "protocol", status.getProtocol());
+            group.put("role", status.getRole());
+            group.put(status.getProtocol().equals("pbft") ? "view" : "term", status.getTerm());
+            group.put("epoch", status.getEpoch());
+            group.put("leader", status.getLeader());
+            group.put("commitIndex", status.getCommitIndex());
+            group.put("appliedIndex", status.getAppliedIndex());
+            group.put("ready", status.getConditionsCount() == 0);
+            group.put("conditions", status.getConditionsMap());
+            groups.add(group);
+        }
+        return Json.of(Json.object("node", node.id(), "groups", groups));
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        statusPage.close();
+        garbage.close();
+        registry.close();
+    }
+}

@@ -1,0 +1,79 @@
+package io.concordat.node.internal.local;
+
+import io.concordat.api.Outcome;
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.diagnosis.DiagnosedMachine;
+import io.concordat.engine.internal.diagnosis.FailedCall;
+import io.concordat.engine.internal.diagnosis.Printable;
+import io.concordat.engine.internal.diagnosis.WriteComparison;
+import io.concordat.node.TestCluster;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the state machines of one group of a {@link TestCluster} have done wrong. Thread-safe. */
+public final class GroupDiagnosis {
+    private static final int KEPT_FAILURES = 1_000;
+    private static final Map<String, Set<String>> METHODS_BY_CODE =
+            Map.of("FAILED", Set.of("apply", "nextDeadline", "keyedOnly"), "INTERNAL", Set.of("query"));
+
+    private final WriteComparison writes = new WriteComparison(Printable::of);
+    private final Deque<FailedCall> failures = new ArrayDeque<>();
+
+    /** {@code beginsEmpty}: false for a member whose first state may come from the others. */
+    Supplier<StateMachine> watch(int member, boolean beginsEmpty, Supplier<StateMachine> machines) {
+        if (!beginsEmpty) {
+            writes.skipFirstOpen(member);
+        }
+        return () -> new DiagnosedMachine(machines.get(), member, writes, this::failed);
+    }
+
+    private synchronized void failed(FailedCall call) {
+        if (failures.size() == KEPT_FAILURES) {
+            failures.removeFirst();
+        }
+        failures.addLast(call);
+    }
+
+    public @Nullable String difference() {
+        String inState = writes.difference();
+        return inState == null ? writes.differingReply() : inState;
+    }
+
+    /** The status of a member may be older than a reply that it has sent. */
+    public long newestCommandIndex() {
+        return writes.newestCommandIndex();
+    }
+
+    public synchronized List<Throwable> exceptions() {
+        return failures.stream().map(FailedCall::thrown).toList();
+    }
+
+    /** Replicas leave the exception out of a refusal, because its text may differ between them. */
+    public synchronized Outcome explain(Bytes request, Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused) {
+            Set<String> methods = METHODS_BY_CODE.getOrDefault(refused.code(), Set.of());
+            return new Outcome.Refused(refused.code(), refused.message() + cause(request, methods));
+        }
+        // A command that stops the members gets no answer.
+        return outcome instanceof Outcome.Unknown unknown
+                ? new Outcome.Unknown(unknown.message() + cause(request, Set.of("apply")))
+                : outcome;
+    }
+
+    private String cause(Bytes request, Set<String> methods) {
+        for (Iterator<FailedCall> newest = failures.descendingIterator(); newest.hasNext(); ) {
+            FailedCall call = newest.next();
+            if (request.equals(call.request()) && methods.contains(call.method())) {
+                return "; " + call.describe(Printable::of);
+            }
+        }
+        return "";
+    }
+}

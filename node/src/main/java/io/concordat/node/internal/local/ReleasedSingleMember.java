@@ -1,0 +1,73 @@
+package io.concordat.node.internal.local;
+
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.change.internal.Handover;
+import io.concordat.change.internal.HandoverCertificate;
+import io.concordat.crypto.Signer.Ed25519Signer;
+import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.internal.log.EpochRecords;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.NodeFile;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.RocksDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A group of one of an earlier release began its logs in epoch 1. So the member certifies that epoch 0 has ended
+ * without an entry, and no entry is rewritten. The directory is converted only when it must change; until then the
+ * earlier release can open it.
+ */
+final class ReleasedSingleMember {
+    private ReleasedSingleMember() {}
+
+    /** {@code next}: the configuration of epoch 1. */
+    static EpochHistory history(LocalCluster cluster, Configuration next, int group) {
+        Handover handover = new Handover(
+                new GroupContext(cluster.id(), group, 0),
+                0,
+                Hash.ZERO,
+                0,
+                next.roster(),
+                next.digest(),
+                new TreeMap<>());
+        Ed25519Signer signer =
+                new Ed25519Signer(cluster.key(SingleMemberFile.MEMBER).seed());
+        HandoverCertificate certificate = new HandoverCertificate(
+                handover, new TreeMap<>(Map.of(SingleMemberFile.MEMBER, signer.sign(handover.signedBytes()))));
+        try {
+            return new EpochHistory(cluster.id(), next.roster())
+                    .forGroup(group, 0)
+                    .extend(new EpochUpdate(List.of(certificate), next), new Ed25519Verifier());
+        } catch (MalformedException e) {
+            throw new IllegalStateException("the only member has signed it", e);
+        }
+    }
+
+    /** {@code closed} has run on {@code home}, so its configuration has the rules under which the logs are executed. */
+    static void convert(Path home, LocalMember closed) throws IOException {
+        LocalCluster cluster = closed.local.cluster();
+        Configuration configuration = closed.newest();
+        DataDirectory data = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), SingleMemberFile.MEMBER);
+        try (RocksDisk disk = RocksDisk.open(data, true, 0, fresh -> {})) {
+            data.markChanging();
+            for (GroupDefinition group : configuration.groups()) {
+                EpochRecords.declareEntered(disk, history(cluster, configuration, group.id()));
+            }
+            EpochsFile.write(data.path(), closed.history());
+            DurableFiles.sync(data.path());
+            // Last: until now a start ignores all of this, and converts again.
+            SingleMemberFile.converted(home, cluster);
+        }
+    }
+}

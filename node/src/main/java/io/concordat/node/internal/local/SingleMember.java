@@ -1,0 +1,180 @@
+package io.concordat.node.internal.local;
+
+import io.concordat.api.StateMachine;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Revisions;
+import io.concordat.client.ClientException;
+import io.concordat.config.Settings;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.HostAddress;
+import io.concordat.files.NodeFile;
+import io.concordat.node.internal.code.FirstConfiguration;
+import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.directory.NodeKeys;
+import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.RocksDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts a group of one. It has no administrator, so its program decides: a start activates the newest versions and the
+ * settings that the program has, by an ordinary change. The newest engine revision comes with such a change but is no
+ * reason for one, so a program that only takes a newer library can go back to the older one.
+ */
+public final class SingleMember {
+    /** It includes the rest of a long replay. */
+    private static final Duration CHANGE = Duration.ofMinutes(10);
+
+    private final @Nullable Path home;
+    private final List<String> groups;
+    private final MachineCatalog machines;
+    private final Settings settings;
+    private final Consumer<String> failed;
+
+    /** {@code home}: null keeps everything in memory. */
+    public SingleMember(
+            @Nullable Path home,
+            SortedMap<String, Supplier<StateMachine>> machines,
+            Settings settings,
+            Consumer<String> failed) {
+        this.home = home;
+        this.groups = List.copyOf(machines.keySet());
+        this.machines = new MachineCatalog(machines, false);
+        this.settings = settings;
+        this.failed = failed;
+    }
+
+    /** {@code address}: where the member will listen when it gets ports; null if it stays without. */
+    public LocalMember start(@Nullable HostAddress address) throws IOException, StartRefused {
+        LocalMember member = open();
+        try {
+            if (!member.local.changes() && (address != null || differs(member, null))) {
+                member.close();
+                ReleasedSingleMember.convert(Objects.requireNonNull(home), member);
+                member = open();
+            }
+            if (differs(member, address)) {
+                change(member, address);
+            }
+            return member;
+        } catch (IOException | StartRefused | RuntimeException | Error e) {
+            member.close();
+            throw e;
+        }
+    }
+
+    private boolean differs(LocalMember member, @Nullable HostAddress address) {
+        Configuration present = member.newest();
+        // The addresses of epoch 0 are in no log.
+        return !wanted(present, member.local, present.epoch() == 0 ? null : address)
+                .equals(present);
+    }
+
+    private Configuration wanted(Configuration present, LocalSetup local, @Nullable HostAddress address) {
+        Configuration next =
+                present.withSettings(ConfigKeys.explicit(local.first().settings()));
+        for (GroupDefinition group : present.groups()) {
+            next = next.withGroup(group.with(List.of(), List.of(machines.newest(group.name()))));
+        }
+        ClusterMember self = present.roster().members().get(0);
+        return address == null ? next : next.withMember(self.at(address.host(), address.port(), address.port() + 1));
+    }
+
+    private void change(LocalMember member, @Nullable HostAddress address) throws StartRefused {
+        try {
+            member.changes()
+                    .change(next -> wanted(next, member.local, address).withRevision(Revisions.NEWEST), CHANGE)
+                    .get();
+        } catch (ExecutionException e) {
+            ErrorCode code = e.getCause() instanceof ClientException known ? known.code() : ErrorCode.INTERNAL;
+            throw new StartRefused(code, "the new versions or settings cannot be activated: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartRefused(ErrorCode.NOT_READY, "the start was interrupted", e);
+        }
+    }
+
+    private LocalMember open() throws IOException, StartRefused {
+        LocalCluster cluster = home == null
+                ? LocalCluster.create(1, LocalCluster.numbered(groups))
+                : SingleMemberFile.openOrCreate(home, groups);
+        LocalSetup local = LocalSetup.of(cluster, "raft", settings);
+        EpochHistory known = local.first().history();
+        DataDirectory data = null;
+        Disk disk;
+        if (home == null) {
+            disk = new InMemoryDisk();
+            cluster.format(disk, SingleMemberFile.MEMBER);
+        } else {
+            if (local.changes()) {
+                known = EpochsFile.read(home.resolve(NodeFile.DATA), local.first());
+            }
+            data = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), SingleMemberFile.MEMBER);
+            disk = RocksDisk.open(data, true, 0, fresh -> cluster.format(fresh, SingleMemberFile.MEMBER));
+        }
+        try {
+            if (!local.changes()) {
+                known = ReleasedSingleMember.history(
+                        cluster,
+                        FirstConfiguration.of(local.first(), machines, disk, false)
+                                .next(),
+                        0);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            NodeShutdown.closeEach(disk::abandon);
+            throw e;
+        }
+        NodeKeys keys = NodeKeys.inMemory(cluster.key(SingleMemberFile.MEMBER));
+        return LocalMember.start(
+                local,
+                new LocalMember.Own(SingleMemberFile.MEMBER, machines, keys, disk),
+                new Site(data, known, failed));
+    }
+
+    private record Site(@Nullable DataDirectory data, EpochHistory known, Consumer<String> onFailure)
+            implements LocalSite {
+        @Override
+        public synchronized void raiseFormat() throws IOException {
+            if (data != null) {
+                data.markChanging();
+            }
+        }
+
+        @Override
+        public void store(EpochHistory history) throws IOException {
+            if (data != null && history.epoch() > known.epoch()) {
+                raiseFormat();
+                EpochsFile.write(data.path(), history);
+                DurableFiles.sync(data.path());
+            }
+        }
+
+        @Override
+        public boolean alone() {
+            return true;
+        }
+
+        @Override
+        public void failed(String reason) {
+            onFailure.accept(reason);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.concordat.node.internal.local;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
+import io.concordat.crypto.Signer.Ed25519Signer;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClusterFile.GroupEntry;
+import io.concordat.files.NodeFile;
+import io.concordat.net.SecretFile;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.Volume;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * {@code member.key} in the directory of an embedded group of one, readable by its owner alone; beside it {@code
+ * data}. The file comes first and says "new" until the data directory is made: what a start that was killed in
+ * between left behind has promised nothing and is made again. Once it says "made", a missing data directory is a lost
+ * one.
+ */
+final class SingleMemberFile {
+    static final int MEMBER = 1;
+    private static final String NAME = "member.key";
+
+    /** The head of the file. The engine revision with which the group began follows it. */
+    private static final String FORMAT = "concordat-member ";
+
+    /** Without an administrator's key; see {@link ReleasedSingleMember}. */
+    private static final String RELEASED = "concordat-member 1";
+
+    private SingleMemberFile() {}
+
+    static LocalCluster openOrCreate(Path home, List<String> groups) throws IOException, StartRefused {
+        Path file = home.resolve(NAME);
+        if (!Files.isDirectory(home)) {
+            Files.createDirectories(home);
+        }
+        if (Files.exists(home.resolve(NodeFile.NAME))) {
+            throw new StartRefused(
+                    ErrorCode.WRONG_CONFIGURATION,
+                    home + " holds " + NodeFile.NAME + ", so it belongs to a node with ports; nothing was touched."
+                            + " Start it with openPorts(), or without raft(…)");
+        }
+        if (!Files.exists(file)) {
+            mustBeEmpty(home);
+            write(file, LocalCluster.create(1, LocalCluster.numbered(groups)), false);
+        }
+        List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
+        LocalCluster cluster = parse(file, lines);
+        List<String> made = cluster.groups().stream().map(GroupEntry::name).toList();
+        if (!made.equals(groups)) {
+            throw new StartRefused(
+                    ErrorCode.WRONG_CONFIGURATION,
+                    home + " was made for the groups " + made + ", mounted are " + groups);
+        }
+        if (lines.get(1).equals("new")) {
+            Volume.clear(home.resolve("data"));
+            DataDirectory.create(home.resolve("data"), cluster.id(), MEMBER);
+            write(file, cluster, true);
+            return parse(file, Files.readAllLines(file, StandardCharsets.UTF_8));
+        }
+        return cluster;
+    }
+
+    /** From now on the directory is one of this release. */
+    static void converted(Path home, LocalCluster cluster) throws IOException {
+        write(home.resolve(NAME), cluster, true);
+    }
+
+    /** For a directory whose keys have moved to the files of a node. */
+    static void delete(Path home) throws IOException {
+        if (Files.exists(home.resolve(NAME))) {
+            Files.delete(home.resolve(NAME));
+            DurableFiles.sync(home);
+        }
+    }
+
+    private static void mustBeEmpty(Path home) throws IOException, StartRefused {
+        List<String> names = new ArrayList<>();
+        for (Path entry : Volume.list(home)) {
+            String name = String.valueOf(entry.getFileName());
+            if (!name.equals(NAME + ".tmp") && !(name.equals("data") && Volume.holdsNoFile(entry))) {
+                names.add(name);
+            }
+        }
+        if (!names.isEmpty()) {
+            throw new StartRefused(
+                    ErrorCode.STORAGE_FAILED, home + " holds " + names + " but no " + NAME + "; nothing was touched");
+        }
+    }
+
+    private static LocalCluster parse(Path file, List<String> lines) throws StartRefused {
+        try {
+            boolean released = !lines.isEmpty() && lines.get(0).equals(RELEASED);
+            int firstGroup = released ? 5 : 6;
+            if (lines.size() <= firstGroup
+                    || !lines.get(0).matches(FORMAT + "[1-9][0-9]{0,3}")
+                    || !(lines.get(1).equals("new") || lines.get(1).equals("made"))) {
+                throw new IllegalArgumentException("its head is not " + FORMAT + Revisions.NEWEST);
+            }
+            int revision =
+                    released ? Revisions.OLDEST : Integer.parseInt(lines.get(0).substring(FORMAT.length()));
+            if (revision > Revisions.NEWEST) {
+                throw new StartRefused(
+                        ErrorCode.WRONG_VERSION,
+                        file + " was written by a later release, with engine revision " + revision
+                                + "; nothing was touched");
+            }
+            return new LocalCluster(
+                    hex(lines.get(2), 16),
+                    List.of(hex(lines.get(3), 32)),
+                    hex(lines.get(4), 32),
+                    released ? Ed25519Signer.newSeed() : hex(lines.get(5), 32),
+                    LocalCluster.numbered(lines.subList(firstGroup, lines.size())),
+                    released ? 1 : 0,
+                    revision);
+        } catch (IllegalArgumentException e) {
+            throw new StartRefused(ErrorCode.STORAGE_FAILED, file + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    private static Bytes hex(String text, int length) {
+        if (text.length() != 2 * length) {
+            throw new IllegalArgumentException("a field is cut short");
+        }
+        return Bytes.fromHex(text);
+    }
+
+    private static void write(Path file, LocalCluster cluster, boolean made) throws IOException {
+        List<String> lines = new ArrayList<>(List.of(
+                FORMAT + cluster.revision(),
+                made ? "made" : "new",
+                cluster.id().toHex(),
+                cluster.memberSeeds().get(0).toHex(),
+                cluster.clientSeed().toHex(),
+                cluster.adminSeed().toHex()));
+        cluster.groups().forEach(group -> lines.add(group.name()));
+        Path temporary = file.resolveSibling(NAME + ".tmp");
+        Files.deleteIfExists(temporary);
+        SecretFile.create(temporary, String.join("\n", lines) + "\n");
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    }
+}

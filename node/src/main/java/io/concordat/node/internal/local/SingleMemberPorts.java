@@ -1,0 +1,121 @@
+package io.concordat.node.internal.local;
+
+import io.concordat.api.StateMachine;
+import io.concordat.change.Configuration;
+import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ClientFile;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ClusterFile.NodeEntry;
+import io.concordat.files.ConfigKey;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.HeapBudget;
+import io.concordat.files.HostAddress;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.net.SecretFile;
+import io.concordat.node.internal.directory.EpochFiles;
+import io.concordat.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Turns the directory of a group of one into that of an ordinary node, whose cluster can grow. */
+public final class SingleMemberPorts {
+    private SingleMemberPorts() {}
+
+    /**
+     * Does nothing to a directory that has ports already. A crash leaves it as one kind or the other.
+     *
+     * @return those of {@code settings} that belong to the node
+     */
+    public static SortedMap<String, String> open(
+            Path home, String address, SortedMap<String, Supplier<StateMachine>> machines, Map<String, String> settings)
+            throws IOException, StartRefused {
+        HostAddress at = HostAddress.parse(address, 0);
+        if (at.port() < 1 || at.port() > 65_534) {
+            throw ConfigRefused.usage(at + " leaves no room for 2 ports", "a port from 1 to 65534");
+        }
+        TreeMap<String, String> own = new TreeMap<>();
+        TreeMap<String, String> agreed = new TreeMap<>();
+        settings.forEach((name, value) -> {
+            ConfigKeys.named(name).check(value);
+            (ConfigKeys.named(name).scope() == ConfigKey.Scope.NODE ? own : agreed).put(name, value);
+        });
+        if (Files.notExists(home.resolve(NodeFile.NAME))) {
+            ConfigKeys.checkAlone(agreed);
+            LocalSetup local;
+            try (LocalMember member = new SingleMember(home, machines, Settings.of(settings), reason -> {}).start(at)) {
+                local = member.local;
+            }
+            write(home, local, at);
+        }
+        SingleMemberFile.delete(home);
+        requireInForce(home, agreed);
+        return own;
+    }
+
+    private static void write(Path home, LocalSetup local, HostAddress at) throws IOException {
+        LocalCluster cluster = local.cluster();
+        ClusterFile first = local.first();
+        Ed25519Key key = cluster.key(SingleMemberFile.MEMBER);
+        NodeEntry self = new NodeEntry(SingleMemberFile.MEMBER, at.host(), at.port(), at.port() + 1, key.publicKey());
+        secret(home.resolve(NodeFile.KEY_FILE), key.pem());
+        secret(home.resolve(ClientFile.NAME), new ClientFile(Ed25519Key.ofSeed(cluster.clientSeed()), false).write());
+        secret(home.resolve(ClientFile.ADMIN), new ClientFile(Ed25519Key.ofSeed(cluster.adminSeed()), true).write());
+        replace(
+                home.resolve(ClusterFile.NAME),
+                new ClusterFile(
+                                first.id(),
+                                first.protocol(),
+                                List.of(self),
+                                first.clients(),
+                                first.admins(),
+                                first.groups(),
+                                first.settings())
+                        .withRevision(first.revision())
+                        .write());
+        // The limits stay, because the logs were executed under them.
+        long heap = HeapBudget.needed(first.settings(), first.groups().size());
+        Map<String, String> own = heap > ConfigKeys.bytes(Settings.NONE, "jvm.heap")
+                ? Map.of("jvm.heap", (heap >> 20) + "MiB")
+                : Map.of();
+        replace(home.resolve(NodeFile.NAME), new NodeFile(SingleMemberFile.MEMBER, Settings.of(own)).write());
+    }
+
+    private static void secret(Path file, String text) throws IOException {
+        Files.deleteIfExists(file);
+        SecretFile.create(file, text);
+    }
+
+    private static void replace(Path file, String text) throws IOException {
+        Path partial = file.resolveSibling(file.getFileName() + ".part");
+        Files.writeString(partial, text);
+        DurableFiles.sync(partial);
+        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.sync(file.resolveSibling("."));
+    }
+
+    private static void requireInForce(Path home, Map<String, String> agreed) {
+        ClusterFile file = ClusterFile.read(home.resolve(ClusterFile.NAME));
+        Configuration newest = EpochFiles.history(home, file).configuration();
+        Settings present = newest == null ? file.settings() : newest.settings();
+        agreed.forEach((name, value) -> {
+            if (!ConfigKeys.same(name, value, present.values().get(name))) {
+                throw new ConfigRefused(
+                        ErrorCode.WRONG_CONFIGURATION,
+                        "the program sets " + name + " = '" + value + "', but the cluster has '"
+                                + ConfigKeys.text(present, name) + "'",
+                        "no such call of set; `concordat config set` changes what all members agree on");
+            }
+        });
+    }
+}

@@ -1,0 +1,82 @@
+package io.concordat.node.internal.local;
+
+import io.concordat.api.StateMachine;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.disk.InMemoryDisk;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ConfigRefused;
+import io.concordat.net.Ed25519Key;
+import io.concordat.node.TestCluster;
+import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.directory.NodeKeys;
+import io.concordat.node.internal.member.HostedNode;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A member of a {@link TestCluster} over its restarts: its program, and what it has stored. */
+public final class TestMember implements LocalSite {
+    /** The machines that the next start hosts, by group. */
+    public final SortedMap<String, Supplier<StateMachine>> program = new TreeMap<>();
+
+    private final int id;
+    private final NodeKeys keys;
+    private final Function<String, GroupDiagnosis> diagnoses;
+    private final boolean founder;
+    private volatile EpochHistory known;
+    private @Nullable InMemoryDisk disk;
+
+    public TestMember(int id, Ed25519Key key, EpochHistory known, Function<String, GroupDiagnosis> diagnoses) {
+        this.id = id;
+        this.keys = NodeKeys.inMemory(key);
+        this.known = known;
+        this.diagnoses = diagnoses;
+        this.founder = known.epoch() == 0;
+    }
+
+    public LocalMember start(LocalSetup setup) {
+        try {
+            MachineCatalog machines = new MachineCatalog(program, true);
+            if (disk == null) {
+                disk = new InMemoryDisk();
+                setup.cluster().format(disk, id);
+            } else {
+                disk = disk.reopen();
+            }
+            return LocalMember.start(setup, new LocalMember.Own(id, machines, keys, disk), this);
+        } catch (StartRefused | StorageException | ConfigRefused | MachineFailure e) {
+            StartRefused why = HostedNode.refused(e);
+            throw new IllegalStateException("member " + id + " does not start: " + why.getMessage(), why);
+        }
+    }
+
+    @Override
+    public EpochHistory known() {
+        return known;
+    }
+
+    @Override
+    public void store(EpochHistory history) {
+        known = history;
+    }
+
+    @Override
+    public Supplier<StateMachine> watched(GroupDefinition group, Supplier<StateMachine> machines) {
+        return diagnoses.apply(group.name()).watch(id, founder && group.since() == 0, machines);
+    }
+
+    @Override
+    public boolean alone() {
+        return false;
+    }
+
+    @Override
+    public void failed(String reason) {
+        throw new IllegalStateException("a member has stopped: " + reason);
+    }
+}

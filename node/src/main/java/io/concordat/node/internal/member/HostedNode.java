@@ -1,0 +1,129 @@
+package io.concordat.node.internal.member;
+
+import io.concordat.api.Changes;
+import io.concordat.api.Condition;
+import io.concordat.api.GroupStatus;
+import io.concordat.api.Node;
+import io.concordat.change.Configuration;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.execution.MachineFailure;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
+import io.concordat.node.internal.meters.MeterBindings;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A node in this process: its replicas, by the names of their groups. */
+public abstract class HostedNode implements Node {
+    public final HostSetup setup;
+    public final ReplicaHost host;
+    public final MeterBindings meters;
+    private final ConfigurationListeners listeners = new ConfigurationListeners(this::configuration);
+    private final @Nullable Configuration fixed;
+    /** Groups are never removed or renamed. */
+    private final SortedMap<String, Integer> numbers = new ConcurrentSkipListMap<>();
+
+    /**
+     * Starts the replicas. After an exception, disk, transport and runtime still belong to the caller.
+     *
+     * @param changes false for a node that stays in the newest epoch of {@code epochs}
+     */
+    public HostedNode(NodeEpochs epochs, boolean changes) throws StartRefused {
+        this.fixed = changes ? null : epochs.newest();
+        this.setup = epochs.setup(epochs.newest());
+        this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
+        this.meters = new MeterBindings(setup, host);
+    }
+
+    /** Call it after an epoch was learned or entered. */
+    public void followEpoch() {
+        listeners.changed();
+    }
+
+    /** Why a node does not start; throws what is a defect and no reason. */
+    public static StartRefused refused(Exception e) {
+        if (e instanceof StartRefused known) {
+            return known;
+        } else if (e instanceof ConfigRefused config) {
+            String expected = config.expected().isEmpty() ? "" : "; expected: " + config.expected();
+            return new StartRefused(config.code(), config.getMessage() + expected, config);
+        } else if (e instanceof MachineFailure machine) {
+            return machine.refusal();
+        } else if (e instanceof RuntimeException defect && !(e instanceof UncheckedIOException)) {
+            throw defect;
+        }
+        ErrorCode code = e instanceof StorageException storage ? storage.code() : ErrorCode.STORAGE_FAILED;
+        return new StartRefused(code, FileErrors.describe(e), e);
+    }
+
+    /** Throws {@link IllegalArgumentException} with the names of all groups if there is no such group. */
+    public final int number(String group) {
+        if (!numbers.containsKey(group)) {
+            host.groups().forEach((id, name) -> numbers.put(name, id));
+        }
+        Integer number = numbers.get(group);
+        if (number == null) {
+            throw new IllegalArgumentException("no group '" + group + "'; there are " + numbers.keySet());
+        }
+        return number;
+    }
+
+    @Override
+    public int id() {
+        return setup.self();
+    }
+
+    @Override
+    public Configuration configuration() {
+        return fixed == null ? host.configuration() : fixed;
+    }
+
+    @Override
+    public AutoCloseable onConfigurationChange(Consumer<Configuration> listener) {
+        return listeners.add(Objects.requireNonNull(listener, "listener"));
+    }
+
+    @Override
+    public GroupStatus status(String group) {
+        return host.status(number(group));
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        return host.conditions();
+    }
+
+    @Override
+    public AutoCloseable onStatusChange(String group, Consumer<GroupStatus> listener) {
+        return host.onStatusChange(number(group), listener);
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> transferLeadership(String group, int node) {
+        return host.transferLeadership(number(group), node);
+    }
+
+    @Override
+    public AutoCloseable listen(String group, long afterIndex, Changes.Listener listener) {
+        return host.listen(number(group), afterIndex, listener);
+    }
+
+    /** The metrics of the groups by their names, for any thread. */
+    public final SortedMap<String, StatusReply> metrics() {
+        SortedMap<String, StatusReply> metrics = new TreeMap<>();
+        host.groups().forEach((number, name) -> metrics.put(name, host.metrics(number)));
+        return metrics;
+    }
+}

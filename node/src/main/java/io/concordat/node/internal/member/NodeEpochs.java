@@ -1,0 +1,306 @@
+package io.concordat.node.internal.member;
+
+import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.Abilities;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.crypto.Signer;
+import io.concordat.crypto.Signer.Ed25519Signer;
+import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.HostSetup.HostedGroup;
+import io.concordat.engine.internal.epoch.EpochHost;
+import io.concordat.error.StartRefused;
+import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.FileErrors;
+import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.directory.NodeDirectory;
+import io.concordat.remote.Protocols;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the engine the parts of a node for each epoch, and keeps its keys and its history. Thread-safe. */
+public abstract class NodeEpochs implements EpochHost, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeEpochs.class);
+
+    public final NodeParts parts;
+    private final Configuration first;
+    private final ProcessFacts facts;
+    private final ChangeFeed firstFeed;
+    private final Map<Integer, ChangeFeed> feeds = new ConcurrentHashMap<>();
+    /** Held while files are written, so that none changes after the directory was sealed. */
+    private final Object writing = new Object();
+
+    private volatile EpochHistory known;
+    private volatile @Nullable Made made;
+    private volatile long spareHeap;
+    private volatile Runnable onChange = () -> {};
+    private @Nullable Executor background;
+    private long storedEpoch;
+    private boolean closed;
+
+    public NodeEpochs(NodeParts parts, Configuration first, EpochHistory known, boolean tls) {
+        this.parts = parts;
+        this.first = first;
+        this.known = known;
+        this.facts = new ProcessFacts(tls, parts, () -> spareHeap);
+        this.firstFeed = new ChangeFeed(ConfigKeys.bytes(parts.own(), "changes.kept-bytes"));
+    }
+
+    /** The machines of a group as the engine gets them. */
+    public abstract Supplier<StateMachine> watched(GroupDefinition group, Supplier<StateMachine> machines);
+
+    /** Whether programs can listen to the group. */
+    public abstract boolean keepsChanges(GroupDefinition group);
+
+    /** Logs a warning if the JVM has too little heap, and returns what no limit claims. */
+    public abstract long spareHeap(NodeHeap heap);
+
+    /** As {@link NodeHeap#bufferShare}. */
+    public abstract double bufferShare(NodeHeap heap);
+
+    /** Makes {@code history} durable. */
+    public abstract void store(EpochHistory history) throws IOException;
+
+    /** Call it before the engine starts, when the directory is locked. */
+    public final void begin() throws IOException {
+        LocalOverrides.in(parts.own())
+                .forEach((key, value) -> LOG.warn(
+                        "This node runs with {} = {} in place of the agreed value. Correct the agreed value with"
+                                + " `concordat config set`, then remove the override.",
+                        key,
+                        value));
+        measureHeap(newest());
+        synchronized (writing) {
+            storeKnown();
+        }
+    }
+
+    @Override
+    public final Configuration first() {
+        return first;
+    }
+
+    @Override
+    public final EpochHistory known() {
+        return known;
+    }
+
+    /** The configuration of the newest known epoch. */
+    public final Configuration newest() {
+        return Objects.requireNonNullElse(known.configuration(), first);
+    }
+
+    /** Each group asks, and a setup lists all groups. So they share one, or time and heap would be quadratic. */
+    @Override
+    public HostSetup setup(Configuration configuration) throws StartRefused {
+        long knownEpoch = known.epoch();
+        Made last = made;
+        if (last == null
+                || last.knownEpoch() != knownEpoch
+                || !last.configuration().equals(configuration)) {
+            last = new Made(configuration, knownEpoch, newSetup(configuration));
+            made = last;
+        }
+        return last.setup();
+    }
+
+    /** The key in {@code setup} depends on {@code knownEpoch}. */
+    private record Made(Configuration configuration, long knownEpoch, HostSetup setup) {}
+
+    private HostSetup newSetup(Configuration configuration) throws StartRefused {
+        try {
+            ConfigurationChecks.ofStart(configuration);
+            List<HostedGroup> groups = new ArrayList<>();
+            for (GroupDefinition group : configuration.groups()) {
+                groups.add(new HostedGroup(
+                        group.id(),
+                        group.name(),
+                        watched(group, parts.machines().select(group, configuration.settings())),
+                        keepsChanges(group) ? feeds.computeIfAbsent(group.id(), id -> firstFeed.sibling()) : null));
+            }
+            Settings settings = LocalOverrides.beside(Revisions.settings(configuration), parts.own());
+            Limits limits = ConfigKeys.limits(configuration.settings());
+            double share = bufferShare(heapOf(configuration));
+            if (share < 1) {
+                long pending = (long) (share * groups.size() * limits.pendingBytes());
+                settings = GroupLimits.withPendingOfNode(settings, Math.max(pending, limits.pendingBytes()));
+                limits = limits.with(Map.of("entryCacheBytes", (int) (share * limits.entryCacheBytes())));
+            }
+            return new HostSetup(
+                    parts.self(),
+                    known.cluster(),
+                    configuration.membership(),
+                    configuration.settings().flag("signatures", true),
+                    settings,
+                    limits,
+                    Protocols.named(configuration.roster().protocol()),
+                    groups,
+                    parts.disk(),
+                    parts.transport(),
+                    parts.runtime(),
+                    new Ed25519Signer(key(configuration).seed()),
+                    new Ed25519Verifier(),
+                    facts);
+        } catch (ConfigRefused e) {
+            throw HostedNode.refused(e);
+        }
+    }
+
+    /** The key of an earlier epoch may be deleted. Nothing needs a signature of that epoch then. */
+    private Ed25519Key key(Configuration configuration) {
+        EpochHistory history = known;
+        ClusterMember self = configuration.roster().member(parts.self()).orElse(null);
+        if (self != null && (configuration.epoch() >= history.epoch() || signer(self.key()) != null)) {
+            return parts.keys().of(self, configuration.epoch());
+        }
+        return parts.keys().of(Objects.requireNonNull(NodeDirectory.lastOf(parts.self(), history)), history.epoch());
+    }
+
+    @Override
+    public final @Nullable Signer signer(Bytes publicKey) {
+        Ed25519Key key = parts.keys().find(publicKey);
+        return key == null ? null : new Ed25519Signer(key.seed());
+    }
+
+    @Override
+    public final Abilities abilities() {
+        return parts.machines().abilities();
+    }
+
+    @Override
+    public final void check(Configuration next) throws StartRefused {
+        try {
+            ConfigurationChecks.ofStart(next);
+            ConfigurationChecks.ofChange(next);
+            checkHere(next);
+        } catch (ConfigRefused e) {
+            throw HostedNode.refused(e);
+        }
+    }
+
+    /** The checks that depend on the kind of node. Throws {@link ConfigRefused}. */
+    void checkHere(Configuration next) throws StartRefused {}
+
+    @Override
+    public Bytes newKey() throws IOException {
+        synchronized (writing) {
+            if (closed) {
+                throw new IOException("the node is closed");
+            }
+            return parts.keys().unused(known, parts.self()).publicKey();
+        }
+    }
+
+    @Override
+    public void learned(EpochHistory history) {
+        known = history;
+        write(this::storeKnown);
+        changed();
+    }
+
+    private void storeKnown() throws IOException {
+        EpochHistory history = known;
+        if (history.epoch() > storedEpoch) {
+            store(history);
+            storedEpoch = history.epoch();
+        }
+    }
+
+    @Override
+    public final void entered(Configuration configuration) {
+        measureHeap(configuration);
+        changed();
+    }
+
+    private void measureHeap(Configuration configuration) {
+        spareHeap = spareHeap(heapOf(configuration));
+    }
+
+    private NodeHeap heapOf(Configuration configuration) {
+        boolean keeps = configuration.groups().stream().anyMatch(this::keepsChanges);
+        return NodeHeap.of(configuration, parts.own(), keeps);
+    }
+
+    @Override
+    public void settled(Configuration configuration) {
+        write(() -> {
+            // A start must find the epoch that enrols the remaining key.
+            storeKnown();
+            parts.keys().retire(known, parts.self(), configuration.epoch());
+        });
+    }
+
+    /** {@code listener} runs on a thread of the node, after an epoch was learned or entered. It may wait. */
+    public final void onChange(Runnable listener) {
+        onChange = listener;
+        if (known.epoch() > 0) {
+            changed();
+        }
+    }
+
+    private void changed() {
+        background().execute(() -> onChange.run());
+    }
+
+    private interface Write {
+        void run() throws IOException;
+    }
+
+    private void write(Write write) {
+        background().execute(() -> writeNow(write));
+    }
+
+    private void writeNow(Write write) {
+        synchronized (writing) {
+            try {
+                if (!closed) {
+                    write.run();
+                }
+            } catch (IOException e) {
+                LOG.warn(
+                        "The files of epoch {} cannot be written: {}. The node continues, and tries again at the next"
+                                + " change or start.",
+                        known.epoch(),
+                        FileErrors.describe(e));
+            }
+        }
+    }
+
+    /** A cluster that never changes needs no thread for it. */
+    private synchronized Executor background() {
+        if (background == null) {
+            background = parts.runtime().newLoop("epochs");
+        }
+        return background;
+    }
+
+    /** Writes what is pending. Call it before the disk is closed. */
+    @Override
+    public final void close() {
+        synchronized (writing) {
+            writeNow(this::storeKnown);
+            closed = true;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.concordat.node.internal.member;
+
+import io.concordat.config.Settings;
+import io.concordat.engine.disk.Disk;
+import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.directory.NodeKeys;
+import io.concordat.runtime.ThreadRuntime;
+import io.concordat.transport.Transport;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * What a node has in all epochs.
+ *
+ * @param own its settings that other nodes need not share
+ * @param refusals what its transport has refused or dropped
+ */
+public record NodeParts(
+        int self,
+        Settings own,
+        MachineCatalog machines,
+        NodeKeys keys,
+        Disk disk,
+        Transport transport,
+        ThreadRuntime runtime,
+        Supplier<SortedMap<String, Long>> refusals,
+        Consumer<String> failed) {}

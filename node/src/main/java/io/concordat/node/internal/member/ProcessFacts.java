@@ -1,0 +1,37 @@
+package io.concordat.node.internal.member;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.concordat.engine.HostSetup;
+import java.lang.management.ManagementFactory;
+import java.util.SortedMap;
+import java.util.function.LongSupplier;
+
+/** What the status reports of the process around a node. */
+record ProcessFacts(boolean tls, NodeParts parts, LongSupplier spareHeap) implements HostSetup.NodeFacts {
+    @Override
+    public double cpuSeconds() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                ? system.getProcessCpuTime() / 1e9
+                : 0;
+    }
+
+    @Override
+    public boolean sync() {
+        return parts.own().flag("log.sync", true);
+    }
+
+    @Override
+    public SortedMap<String, Long> wire() {
+        return parts.refusals().get();
+    }
+
+    @Override
+    public long spareHeapBytes() {
+        return spareHeap.getAsLong();
+    }
+
+    @Override
+    public void failed(String reason) {
+        parts.failed().accept(reason);
+    }
+}

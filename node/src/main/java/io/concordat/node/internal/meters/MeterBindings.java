@@ -1,0 +1,59 @@
+package io.concordat.node.internal.meters;
+
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.ReplicaHost;
+import io.concordat.runtime.HostRuntime.Loop;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The registries that a node is bound to. Keeps their sets of meters current until the node stops. Thread-safe. */
+public final class MeterBindings {
+    private static final Logger LOG = LoggerFactory.getLogger(MeterBindings.class);
+    private static final long REFRESH_NANOS = 500_000_000;
+
+    private final HostSetup setup;
+    private final ReplicaHost host;
+    private final Map<MeterRegistry, NodeMeters> bound = new LinkedHashMap<>();
+    private boolean closed;
+
+    public MeterBindings(HostSetup setup, ReplicaHost host) {
+        this.setup = setup;
+        this.host = host;
+        host.onStop(this::close);
+    }
+
+    /** A second call with one registry does nothing: it would count each duration twice. */
+    public synchronized void bind(MeterRegistry registry) {
+        if (closed || bound.containsKey(registry)) {
+            return;
+        }
+        bound.put(registry, new NodeMeters(setup, host, registry));
+        if (bound.size() == 1) {
+            // Registering runs the program's meter filters, which must not delay a replica.
+            refresh(setup.runtime().newLoop("metrics"));
+        }
+    }
+
+    private synchronized void refresh(Loop loop) {
+        if (closed) {
+            return;
+        }
+        loop.schedule(REFRESH_NANOS, () -> refresh(loop));
+        for (NodeMeters meters : bound.values()) {
+            try {
+                meters.refresh();
+            } catch (RuntimeException e) {
+                LOG.debug("A registry has refused a meter.", e);
+            }
+        }
+    }
+
+    private synchronized void close() {
+        closed = true;
+        bound.values().forEach(NodeMeters::remove);
+        bound.clear();
+    }
+}

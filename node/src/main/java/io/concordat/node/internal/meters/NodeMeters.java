@@ -1,0 +1,214 @@
+package io.concordat.node.internal.meters;
+
+import io.concordat.api.Condition;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.ReplicaHost;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+
+/** The meters of one node in one registry. Uses only the API of Micrometer 1.10. Not thread-safe. */
+final class NodeMeters {
+    /** {@code counter}: only grows until the node restarts. */
+    private record Metric(String name, boolean counter, String help, ToDoubleFunction<StatusReply> value) {}
+
+    private static final List<Metric> METRICS = List.of(
+            gauge("leader", "1 at the member that leads", s -> s.getLeader() == s.getNode() ? 1 : 0),
+            gauge("ready", "1 while the member is able to serve", s -> s.getConditionsCount() == 0 ? 1 : 0),
+            gauge("term", "Raft's term or PBFT's view; each change of leader or view raises it", StatusReply::getTerm),
+            gauge("commit.index", "last batch known to be committed", StatusReply::getCommitIndex),
+            gauge("applied.index", "last batch executed", StatusReply::getAppliedIndex),
+            gauge(
+                    "lag.batches",
+                    "committed batches not yet executed",
+                    s -> Math.max(0, s.getCommitIndex() - s.getAppliedIndex())),
+            gauge(
+                    "differed.index",
+                    "where the state last differed from that of a quorum; 0 for never",
+                    StatusReply::getDifferedAt),
+            gauge("snapshot.index", "newest snapshot", StatusReply::getSnapshotIndex),
+            gauge("pending.bytes", "requests of clients from arrival to answer", StatusReply::getPendingBytes),
+            gauge("sync.seconds", "median of the last 1,000 synced writes", s -> s.getSyncMicrosP50() / 1e6),
+            gauge("pause.seconds", "longest pause within a minute", s -> s.getLongestPauseMillis() / 1e3),
+            counter("commands", "commands executed", StatusReply::getCommands),
+            counter("batches", "batches executed", StatusReply::getBatches),
+            counter("refused.busy", "requests answered with BUSY", StatusReply::getBusy),
+            counter("refused.expired", "requests dropped because they had waited too long", StatusReply::getExpired),
+            counter("byzantine.reports", "contradictory messages of members", StatusReply::getByzantineReports),
+            counter("syncs", "synced writes of the node", StatusReply::getSyncs),
+            counter("signatures", "signatures made by the node", StatusReply::getSignatures),
+            counter("verifications", "signatures checked by the node", StatusReply::getVerifications));
+
+    /** {@code nanos}: the sum of all durations since the start. */
+    private record Total(
+            String name, String help, ToLongFunction<StatusReply> count, ToDoubleFunction<StatusReply> nanos) {}
+
+    private static final List<Total> TOTALS = List.of(
+            new Total(
+                    "request",
+                    "from admission to execution at the node that answered",
+                    StatusReply::getRequests,
+                    StatusReply::getRequestNanos),
+            new Total("apply", "executing one batch", StatusReply::getBatches, StatusReply::getApplyNanos));
+
+    private static final List<Metric> OF_THE_NODE = List.of(
+            counter("node.syncs", "synced writes", StatusReply::getSyncs),
+            counter("node.signatures", "signatures made", StatusReply::getSignatures),
+            counter("node.verifications", "signatures checked", StatusReply::getVerifications));
+
+    private static final List<String> CONDITIONS = List.of(
+            Condition.NO_QUORUM,
+            Condition.BEHIND,
+            Condition.RECOVERY,
+            Condition.JOINING,
+            Condition.DISK_FULL,
+            Condition.STATES_DIFFER,
+            Condition.REPAIRING,
+            Condition.MACHINE_BLOCKED,
+            Condition.REMOVED,
+            Condition.FAILED);
+
+    /** From 100 microseconds to 50 seconds. Micrometer's own choice has about 70 buckets for each timer. */
+    private static final Duration[] BUCKETS = LongStream.iterate(100_000, nanos -> nanos * 10)
+            .limit(6)
+            .flatMap(nanos -> LongStream.of(nanos, nanos * 5 / 2, nanos * 5))
+            .mapToObj(Duration::ofNanos)
+            .toArray(Duration[]::new);
+
+    private final ReplicaHost host;
+    private final MeterRegistry registry;
+    private final Tags ofNode;
+    private final List<Meter> fixed = new ArrayList<>();
+    /** By group and name. */
+    private final Map<Integer, Map<String, Meter>> figures = new TreeMap<>();
+
+    NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry) {
+        this.host = host;
+        this.registry = registry;
+        this.ofNode = Tags.of("node", Integer.toString(setup.self()));
+        int any = host.groups().firstKey();
+        OF_THE_NODE.forEach(metric -> fixed.add(register(metric, any, ofNode)));
+        for (String reason : host.metrics(any).getWireMap().keySet()) {
+            Metric refused = counter(
+                    "transport.refused",
+                    "connections and frames refused or dropped",
+                    s -> s.getWireOrDefault(reason, 0));
+            fixed.add(register(refused, any, ofNode.and("reason", reason)));
+        }
+        host.onSync(histogram("sync.duration", "one synced write", ofNode));
+        refresh();
+    }
+
+    private static Metric gauge(String name, String help, ToDoubleFunction<StatusReply> value) {
+        return new Metric(name, false, help, value);
+    }
+
+    private static Metric counter(String name, String help, ToDoubleFunction<StatusReply> value) {
+        return new Metric(name, true, help, value);
+    }
+
+    private void registerGroup(int id, String group) {
+        Tags tags = ofNode.and("group", group);
+        METRICS.forEach(metric -> fixed.add(register(metric, id, tags)));
+        for (String code : CONDITIONS) {
+            Metric holds = gauge(
+                    "condition",
+                    "1 while the member is not ready for this reason",
+                    s -> s.containsConditions(code) ? 1 : 0);
+            fixed.add(register(holds, id, tags.and("condition", code)));
+        }
+        for (Total total : TOTALS) {
+            fixed.add(FunctionTimer.builder(
+                            "concordat." + total.name,
+                            host,
+                            from -> total.count.applyAsLong(from.metrics(id)),
+                            from -> total.nanos.applyAsDouble(from.metrics(id)),
+                            TimeUnit.NANOSECONDS)
+                    .description(total.help)
+                    .tags(tags)
+                    .register(registry));
+        }
+        host.onLatency(
+                id,
+                histogram("request.duration", "from admission to execution at the node that answered", tags),
+                histogram("apply.duration", "executing one batch", tags));
+    }
+
+    private Meter register(Metric metric, int group, Tags tags) {
+        String name = "concordat." + metric.name;
+        ToDoubleFunction<ReplicaHost> now = from -> metric.value.applyAsDouble(from.metrics(group));
+        return metric.counter
+                ? FunctionCounter.builder(name, host, now)
+                        .description(metric.help)
+                        .tags(tags)
+                        .register(registry)
+                : Gauge.builder(name, host, now)
+                        .description(metric.help)
+                        .tags(tags)
+                        .register(registry);
+    }
+
+    private LongConsumer histogram(String name, String help, Tags tags) {
+        Timer timer = Timer.builder("concordat." + name)
+                .description(help)
+                .tags(tags)
+                .serviceLevelObjectives(BUCKETS)
+                .register(registry);
+        fixed.add(timer);
+        return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Adds new groups and the new figures of the state machines, and removes those that they no longer report. */
+    void refresh() {
+        host.groups().forEach((id, group) -> {
+            Map<String, Meter> known = figures.get(id);
+            if (known == null) {
+                known = new TreeMap<>();
+                figures.put(id, known);
+                registerGroup(id, group);
+            }
+            refreshFigures(id, group, known);
+        });
+    }
+
+    private void refreshFigures(int id, String group, Map<String, Meter> known) {
+        Set<String> names = host.metrics(id).getMachineMap().keySet();
+        known.forEach((name, meter) -> {
+            if (!names.contains(name)) {
+                registry.remove(meter);
+            }
+        });
+        known.keySet().retainAll(names);
+        names.forEach(name -> known.computeIfAbsent(name, same -> figure(id, group, name)));
+    }
+
+    private Meter figure(int id, String group, String name) {
+        Metric figure = gauge(
+                "machine",
+                "metrics of the state machine; counts restart when it is opened",
+                s -> s.getMachineOrDefault(name, 0));
+        return register(figure, id, ofNode.and("group", group, "figure", name));
+    }
+
+    /** A registry keeps the first meter of a name, so a restarted node could not register its own otherwise. */
+    void remove() {
+        fixed.forEach(registry::remove);
+        figures.values().forEach(known -> known.values().forEach(registry::remove));
+    }
+}

@@ -1,0 +1,190 @@
+package io.concordat.node.internal.restore;
+
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.RestoreFloor;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Settings;
+import io.concordat.crypto.Signer;
+import io.concordat.crypto.Signer.Ed25519Signer;
+import io.concordat.engine.disk.Disk;
+import io.concordat.engine.internal.execution.Restoration;
+import io.concordat.engine.internal.restore.RestoredGroup;
+import io.concordat.engine.internal.restore.SavedStates;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.files.EpochsFile;
+import io.concordat.files.NodeFile;
+import io.concordat.net.Ed25519Key;
+import io.concordat.node.RestoredCluster;
+import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.forming.FormingPlan;
+import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.storage.DataDirectory;
+import io.concordat.storage.DurableFiles;
+import io.concordat.storage.RocksDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster that continues the state of another one. It has a new id and new member keys, so no old member can join it
+ * and no old signature counts in it. Groups, settings and the keys of clients stay.
+ */
+public final class SuccessorCluster {
+    private final SortedMap<Integer, Ed25519Key> keys = new TreeMap<>();
+    private final SortedMap<Integer, Signer> signers = new TreeMap<>();
+    private final Configuration next;
+    private final ClusterFile first;
+    private final long floor;
+
+    /**
+     * Throws {@link ConfigRefused}.
+     *
+     * @param wanted with voters only, whose keys are replaced
+     * @param secret the file of a cluster that has formed from a secret; null ends the power of that secret
+     */
+    public SuccessorCluster(Configuration wanted, long floor, @Nullable Path secret) {
+        SecureRandom random = new SecureRandom();
+        byte[] id = new byte[GroupContext.CLUSTER_ID_LENGTH];
+        random.nextBytes(id);
+        List<ClusterMember> members = new ArrayList<>();
+        for (ClusterMember member : wanted.roster().members()) {
+            Ed25519Key key = Ed25519Key.generate(random);
+            keys.put(member.node(), key);
+            signers.put(member.node(), new Ed25519Signer(key.seed()));
+            members.add(member.withKey(key.publicKey()));
+        }
+        Roster roster = new Roster(wanted.roster().protocol(), members);
+        List<GroupDefinition> groups = wanted.groups().stream()
+                .map(group -> new GroupDefinition(group.id(), group.name(), group.services(), group.versions(), 0))
+                .toList();
+        // Members that are added later must not get the number, and so the directory, of an old one.
+        Roster highest = new Roster(
+                roster.protocol(),
+                List.of(new ClusterMember(wanted.lastNode(), members.get(0).key(), true, "", 0, 0, "")));
+        TreeMap<String, String> agreed = new TreeMap<>(wanted.settings().values());
+        agreed.remove(RestoreFloor.KEY);
+        Configuration origin = Configuration.first(
+                        highest, clients(wanted, Bytes.wrap(id), secret), groups, Settings.of(agreed), Revisions.NEWEST)
+                .withRoster(roster);
+        this.next = RestoreFloor.keptIn(origin.next(), floor);
+        if (next.encode().length() > Configuration.MAX_BYTES) {
+            throw ConfigRefused.usage("there is no room for the keys of further clients", "fewer nodes");
+        }
+        ConfigurationChecks.ofStart(next);
+        // The file has no floor, because clients of release 0.3 refuse a key that they do not know.
+        this.first = new ClusterFile(Bytes.wrap(id), "", List.of(), List.of(), List.of(), List.of(), Settings.NONE)
+                .at(origin)
+                .withNames(names(members));
+        this.floor = floor;
+    }
+
+    /**
+     * {@code secret} if it may have power again, else null. A switch to PBFT has revoked it only because that protocol
+     * cannot have one. The history does not tell whether an operator had revoked it before, hence a warning.
+     */
+    public static @Nullable Path rightful(@Nullable Path secret, Configuration old, EpochHistory history) {
+        // The founders of init have no names. A cluster that 0.3 has restored has them from epoch 1 on.
+        boolean formed = history.roster(Math.min(1, history.epoch())).voters().stream()
+                .anyMatch(voter -> !voter.name().isEmpty());
+        boolean switched = LongStream.rangeClosed(0, history.epoch())
+                .anyMatch(epoch -> history.roster(epoch).byzantine());
+        return old.clients().stream().anyMatch(EnrolledClient::isOfSecret) || (formed && switched) ? secret : null;
+    }
+
+    /** The key of a secret follows from the cluster's id, so the old one is of no use. */
+    private static List<EnrolledClient> clients(Configuration wanted, Bytes id, @Nullable Path secret) {
+        List<EnrolledClient> clients = new ArrayList<>(wanted.clients());
+        clients.removeIf(EnrolledClient::isOfSecret);
+        if (secret != null && !wanted.roster().byzantine()) {
+            Ed25519Key key = FormingPlan.secret(secret.toString()).administrator(id);
+            clients.add(new EnrolledClient(EnrolledClient.SECRET, key.publicKey(), true));
+        }
+        return clients;
+    }
+
+    private static SortedMap<Bytes, String> names(List<ClusterMember> members) {
+        SortedMap<Bytes, String> names = new TreeMap<>();
+        // Through the Java API a member can have a name that cluster.toml cannot hold.
+        members.stream()
+                .filter(member -> member.name().matches("[\\w.-]{1,128}"))
+                .forEach(member -> names.put(member.key(), member.name()));
+        return names;
+    }
+
+    /** If a secret has power that had none in {@code old}. */
+    public void warnOfRevivedSecret(Configuration old, Consumer<String> warnings) {
+        if (next.clients().stream().anyMatch(EnrolledClient::isOfSecret)
+                && old.clients().stream().noneMatch(EnrolledClient::isOfSecret)) {
+            warnings.accept("The old cluster had no valid secret, and the given one is an administrator of the new"
+                    + " cluster. If others know it, run `concordat client revoke cluster-secret`.");
+        }
+    }
+
+    public ClusterFile first() {
+        return first;
+    }
+
+    public RestoredCluster result(SortedMap<String, Long> indexes) {
+        return new RestoredCluster(first.id().toHex(), first.protocol(), List.copyOf(keys.keySet()), floor, indexes);
+    }
+
+    /** Writes data, key, epochs and {@code cluster.toml} of each node. Returns the history for clients. */
+    public EpochHistory write(IntFunction<Path> homes, SavedStates states) throws IOException {
+        SortedMap<Integer, Disk> disks = new TreeMap<>();
+        EpochHistory history = first.history();
+        try {
+            for (int node : keys.keySet()) {
+                disks.put(node, newDisk(homes.apply(node), node));
+            }
+            for (GroupDefinition group : next.groups()) {
+                RestoredGroup restored = new RestoredGroup(
+                        first.history().forGroup(group.id(), 0),
+                        next,
+                        signers,
+                        states.of(group),
+                        new Restoration(floor, states.newRules(group)));
+                for (Map.Entry<Integer, Disk> disk : disks.entrySet()) {
+                    restored.writeTo(disk.getValue(), disk.getKey());
+                }
+                history = group.id() == 0 ? restored.history() : history;
+            }
+            for (Disk disk : disks.values()) {
+                disk.close();
+            }
+        } finally {
+            disks.values().forEach(disk -> NodeShutdown.closeEach(disk::abandon));
+        }
+        for (Map.Entry<Integer, Ed25519Key> key : keys.entrySet()) {
+            Path home = homes.apply(key.getKey());
+            key.getValue().write(home.resolve(NodeFile.KEY_FILE));
+            EpochsFile.write(home, history);
+            Files.writeString(home.resolve(ClusterFile.NAME), first.write());
+        }
+        return history;
+    }
+
+    private Disk newDisk(Path home, int node) throws IOException {
+        DurableFiles.createDirectories(home);
+        DataDirectory.create(home.resolve(NodeFile.DATA), first.id(), node);
+        DataDirectory data = DataDirectory.open(home.resolve(NodeFile.DATA), first.id(), node);
+        return RocksDisk.open(data, true, 0, disk -> data.markChanging());
+    }
+}

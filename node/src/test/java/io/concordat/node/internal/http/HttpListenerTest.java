@@ -1,0 +1,79 @@
+package io.concordat.node.internal.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.node.PortAllocator;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The HTTP port keeps limits of its own. */
+class HttpListenerTest {
+    private final InetSocketAddress address =
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), PortAllocator.freeRun(1));
+    private final HttpListener listener;
+    private final Thread creator = Thread.currentThread();
+    private final CompletableFuture<Thread> server = new CompletableFuture<>();
+    private final List<Socket> sockets = new ArrayList<>();
+
+    HttpListenerTest() throws IOException {
+        listener = new HttpListener(address, path -> {
+            server.complete(Thread.currentThread());
+            return HttpExchange.Answer.text(200, path);
+        });
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        listener.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    private Socket connect() throws IOException {
+        Socket socket = new Socket(address.getAddress(), address.getPort());
+        sockets.add(socket);
+        socket.setSoTimeout(30_000);
+        return socket;
+    }
+
+    private String ask(String line) throws IOException {
+        Socket socket = connect();
+        socket.getOutputStream().write((line + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void onlyWellFormedReadsAreServed() throws IOException {
+        assertThat(ask("GET /readyz?verbose HTTP/1.0"))
+                .startsWith("HTTP/1.1 200")
+                .endsWith("\r\n/readyz\n");
+        assertThat(ask("HEAD /readyz HTTP/1.1")).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");
+        assertThat(ask("POST /readyz HTTP/1.1")).startsWith("HTTP/1.1 405").contains("Allow: GET, HEAD");
+        assertThat(ask("GET /%zz HTTP/1.1")).startsWith("HTTP/1.1 400");
+        assertThat(ask("this is nonsense")).startsWith("HTTP/1.1 400");
+    }
+
+    @Test
+    void idleConnectionsMakeRoomForARequest() throws IOException {
+        for (int i = 0; i < HttpListener.MAX_CONNECTIONS; i++) {
+            connect();
+        }
+        assertThat(ask("GET /livez HTTP/1.1")).startsWith("HTTP/1.1 200");
+        assertThat(sockets.get(0).getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void itKeepsTheJvmAliveIfItsCreatorDoes() throws IOException {
+        ask("GET /livez HTTP/1.1");
+        assertThat(server.join().isDaemon()).isEqualTo(creator.isDaemon());
+    }
+}

@@ -1,0 +1,29 @@
+package io.concordat.node.internal.member;
+
+import static io.concordat.node.Eventually.eventually;
+
+import io.concordat.api.GroupStatus;
+import io.concordat.api.Node;
+import io.concordat.node.Tally;
+import io.concordat.node.TestCluster;
+import org.junit.jupiter.api.Test;
+
+class ResignationTest {
+    @Test
+    void aLeaderThatClientsCannotReachHandsOverAlsoWhenItIsElectedLater() throws Exception {
+        try (TestCluster cluster = TestCluster.raft(3).host("g", Tally::new).start()) {
+            int leader = cluster.leader("g");
+            Node moved = cluster.node(leader % 3 + 1);
+            long before = moved.status("g").term();
+
+            Resignation resignation = new Resignation(moved, moved.configuration());
+            try (resignation) {
+                cluster.node(leader).transferLeadership("g", moved.id()).join();
+                eventually("it was elected, and another member leads after it", () -> {
+                    GroupStatus now = moved.status("g");
+                    return now.term() >= before + 2 && now.leader() != 0 && now.leader() != moved.id();
+                });
+            }
+        }
+    }
+}
