@@ -23,7 +23,7 @@ public final class ClusterSecret {
     private final SecretKeySpec key;
 
     /** What a proof is for. One that was made for a question is none for an answer. */
-    enum Direction {
+    public enum Direction {
         QUESTION,
         ANSWER
     }
@@ -56,14 +56,14 @@ public final class ClusterSecret {
     }
 
     /** Covers the keys of both ends of a TLS connection, so that a third party cannot pass it on. */
-    Bytes proof(Direction direction, Bytes sender, Bytes receiver, Bytes message) {
+    public Bytes proof(Direction direction, Bytes sender, Bytes receiver, Bytes message) {
         return mac(purpose(direction == Direction.QUESTION ? "question" : "answer")
                 .sized(sender)
                 .sized(receiver)
                 .sized(message));
     }
 
-    static boolean same(Bytes proof, Bytes expected) {
+    public static boolean same(Bytes proof, Bytes expected) {
         return MessageDigest.isEqual(expected.toArray(), proof.toArray());
     }
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class GuestRefused extends IOException {
     private static final long serialVersionUID = 1L;
 
-    GuestRefused(String reason) {
+    public GuestRefused(String reason) {
         super(reason);
     }
 }

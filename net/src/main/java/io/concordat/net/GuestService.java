@@ -4,7 +4,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.ClusterSecret.Direction;
-import io.concordat.net.Hello.RejectReason;
+import io.concordat.net.internal.trust.Endpoint;
+import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.transport.Frame;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * ADMIN frame in place of the hello, and one ADMIN_REPLY. The header of each is the proof, and the payload the message.
  */
 public record GuestService(ClusterSecret secret, Answers answers) {
-    static final RejectReason NO_SECRET = new RejectReason(ErrorCode.WRONG_IDENTITY, "it runs without a secret");
+    public static final RejectReason NO_SECRET = new RejectReason(ErrorCode.WRONG_IDENTITY, "it runs without a secret");
 
     /** Called on an event loop, and only for a question with a valid proof. */
     @FunctionalInterface
@@ -28,8 +29,7 @@ public record GuestService(ClusterSecret secret, Answers answers) {
     }
 
     /** Answers and ends the connection, or returns why the question is refused. */
-    @Nullable
-    RejectReason serve(Channel channel, Frame frame) throws MalformedException {
+    public @Nullable RejectReason serve(Channel channel, Frame frame) throws MalformedException {
         Bytes guest = Endpoint.provenKey(channel).orElse(null);
         Bytes own = ownKey(channel).orElse(null);
         if (guest == null || own == null) {

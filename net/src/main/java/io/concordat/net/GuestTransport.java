@@ -2,7 +2,15 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.net.FrameCodec.FrameDecoder;
+import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
+import io.concordat.net.internal.guest.GuestExchange;
+import io.concordat.net.internal.guest.GuestHandshake;
+import io.concordat.net.internal.handshake.ClientHandshake;
+import io.concordat.net.internal.handshake.HandshakeRateLimiter;
+import io.concordat.net.internal.handshake.PendingHandshakes;
+import io.concordat.net.internal.socket.IoLoops;
+import io.concordat.net.internal.socket.ListenAddress;
+import io.concordat.net.internal.trust.Endpoint;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

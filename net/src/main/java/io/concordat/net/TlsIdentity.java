@@ -63,18 +63,18 @@ public final class TlsIdentity {
         }
     }
 
-    SSLEngine accepting() {
+    public SSLEngine accepting() {
         SSLEngine engine = configured(accepting.createSSLEngine(), false);
         engine.setNeedClientAuth(true);
         return engine;
     }
 
     /** For dialling the holder of one of the {@code expected} keys. */
-    SSLEngine dialling(Set<Bytes> expected) {
+    public SSLEngine dialling(Set<Bytes> expected) {
         return dialling(new EnrolledKeysTrust(true, expected));
     }
 
-    SSLEngine diallingAnyKey() {
+    public SSLEngine diallingAnyKey() {
         return dialling(new EnrolledKeysTrust(true, null));
     }
 
@@ -89,7 +89,7 @@ public final class TlsIdentity {
     /**
      * The key that the other side has proved to hold. Read from the session, so that a resumed one is checked as well.
      */
-    static Optional<Bytes> provenKey(SslHandler handler) {
+    public static Optional<Bytes> provenKey(SslHandler handler) {
         try {
             var chain = handler.engine().getSession().getPeerCertificates();
             return chain.length == 1 ? Ed25519Key.rawPublicKey(chain[0].getPublicKey()) : Optional.empty();

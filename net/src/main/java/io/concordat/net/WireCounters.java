@@ -12,22 +12,22 @@ public final class WireCounters {
 
     private final AtomicLong lastLogged = new AtomicLong(System.nanoTime() - QUIET_NANOS);
     /** Connections closed because of malformed bytes. */
-    final LongAdder malformed = new LongAdder();
+    public final LongAdder malformed = new LongAdder();
     /** Hellos answered with REJECT. */
-    final LongAdder refused = new LongAdder();
+    public final LongAdder refused = new LongAdder();
     /** Connections closed because their hello came too late. */
-    final LongAdder helloTimeouts = new LongAdder();
+    public final LongAdder helloTimeouts = new LongAdder();
     /** Connections closed during their handshake to make room for newer ones. */
-    final LongAdder evicted = new LongAdder();
+    public final LongAdder evicted = new LongAdder();
     /** Frames to peers dropped without a connection, or with a full outbound queue. */
-    final LongAdder droppedFrames = new LongAdder();
+    public final LongAdder droppedFrames = new LongAdder();
     /** Clients disconnected because they did not read their replies. */
-    final LongAdder slowReaders = new LongAdder();
+    public final LongAdder slowReaders = new LongAdder();
     /** Clients disconnected because they did not finish a frame. */
-    final LongAdder slowSenders = new LongAdder();
+    public final LongAdder slowSenders = new LongAdder();
 
     /** Whether a refusal may be logged now: unauthenticated senders must not fill the disk with log lines. */
-    boolean mayLog() {
+    public boolean mayLog() {
         long now = System.nanoTime();
         long last = lastLogged.get();
         return now - last >= QUIET_NANOS && lastLogged.compareAndSet(last, now);

@@ -26,18 +26,18 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** Bound transports that a test starts, and the certificates that an engine would make for them. */
-final class ChangingCluster implements AutoCloseable {
+public final class ChangingCluster implements AutoCloseable {
     private static final Verifier VERIFIER = new Verifier.CachingVerifier(new Verifier.Ed25519Verifier());
 
-    final TestCluster first;
+    public final TestCluster first;
     private final Map<Integer, Member> members = new TreeMap<>();
     private final Map<Bytes, Ed25519Key> keys = new HashMap<>();
     private final List<EpochHistory> histories = new ArrayList<>();
     private Configuration configuration;
 
     /** A transport that follows whatever a handshake brings, as a node does. */
-    static final class Member {
-        final NettyTransport transport;
+    public static final class Member {
+        public final NettyTransport transport;
         final Recorder reports;
         private volatile EpochHistory known;
 
@@ -47,7 +47,7 @@ final class ChangingCluster implements AutoCloseable {
             this.known = known;
         }
 
-        Member start(EpochHistory history) {
+        public Member start(EpochHistory history) {
             follow(history);
             transport.onEpochs(this::learn);
             return startAsOldRelease();
@@ -80,7 +80,7 @@ final class ChangingCluster implements AutoCloseable {
         }
     }
 
-    ChangingCluster(boolean tls, String protocol, int nodes) {
+    public ChangingCluster(boolean tls, String protocol, int nodes) {
         first = new TestCluster(tls, nodes);
         Map<Integer, NettyTransport> bound = new TreeMap<>();
         // The highest first, so that each knows the addresses that it dials.
@@ -113,15 +113,15 @@ final class ChangingCluster implements AutoCloseable {
                 "");
     }
 
-    Member node(int node) {
+    public Member node(int node) {
         return Objects.requireNonNull(members.get(node));
     }
 
-    EpochHistory at(int epoch) {
+    public EpochHistory at(int epoch) {
         return histories.get(epoch);
     }
 
-    EpochHistory newest() {
+    public EpochHistory newest() {
         return at(histories.size() - 1);
     }
 
@@ -154,7 +154,7 @@ final class ChangingCluster implements AutoCloseable {
     }
 
     /** Certifies the next epoch; no transport follows it yet. */
-    EpochHistory change(UnaryOperator<Configuration> change) {
+    public EpochHistory change(UnaryOperator<Configuration> change) {
         EpochHistory before = newest();
         configuration = change.apply(configuration.next());
         Handover handover = new Handover(

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.net.FrameCodec.FrameEncoder;
-import io.concordat.net.Hello.ConnectionRole;
+import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
+import io.concordat.net.internal.trust.Endpoint;
+import io.concordat.net.internal.trust.Hello;
+import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.netty.buffer.ByteBufUtil;

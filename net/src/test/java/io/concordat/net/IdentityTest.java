@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.net.Hello.ConnectionRole;
 import io.concordat.net.Security.PinnedTrust;
+import io.concordat.net.internal.trust.Hello;
+import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
 import java.io.IOException;

@@ -2,7 +2,12 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.net.Hello.RejectReason;
+import io.concordat.net.internal.handshake.ClientHandshake;
+import io.concordat.net.internal.socket.IoLoops;
+import io.concordat.net.internal.trust.CurrentEpoch;
+import io.concordat.net.internal.trust.Endpoint;
+import io.concordat.net.internal.trust.Hello;
+import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -12,11 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Dials a port with any key and any hello, and returns the answer: "welcome", or an error code. */
-final class Probe implements AutoCloseable {
+public final class Probe implements AutoCloseable {
     private final IoLoops loops = new IoLoops("probe", 1);
     private final Endpoint endpoint;
 
-    Probe(Security security) {
+    public Probe(Security security) {
         endpoint = new Endpoint(
                 1,
                 TestCluster.CLUSTER,
@@ -26,7 +31,7 @@ final class Probe implements AutoCloseable {
                 SettingValues.AS_TEXT);
     }
 
-    String dial(InetSocketAddress target, Bytes pinned, Hello hello) throws Exception {
+    public String dial(InetSocketAddress target, Bytes pinned, Hello hello) throws Exception {
         CompletableFuture<String> answer = new CompletableFuture<>();
         ClientHandshake.Result result = new ClientHandshake.Result() {
             @Override

@@ -17,35 +17,35 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Writes down, in order, everything a transport or a dialer reports; waiting for the next report is bounded. */
-final class Recorder implements PeerReceiver, ClientReceiver, ClientDialer.Listener {
+public final class Recorder implements PeerReceiver, ClientReceiver, ClientDialer.Listener {
     static final long TIMEOUT_SECONDS = 20;
 
     /** One report; {@code what} is a word such as "connected 2". */
-    record Report(String what, Object detail) {}
+    public record Report(String what, Object detail) {}
 
     private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
     private final PeerHello hello;
     private final Map<String, CountDownLatch> holds = new ConcurrentHashMap<>();
 
-    Recorder(long incarnation) {
+    public Recorder(long incarnation) {
         hello = facts(incarnation);
     }
 
-    static PeerHello facts(long incarnation) {
+    public static PeerHello facts(long incarnation) {
         return new PeerHello(new SignedStart(incarnation, incarnation, Bytes.EMPTY), SignedStart.NONE);
     }
 
-    Report next() throws InterruptedException {
+    public Report next() throws InterruptedException {
         Report report = reports.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return report == null ? new Report("nothing in time", "") : report;
     }
 
-    boolean quiet() {
+    public boolean quiet() {
         return reports.isEmpty();
     }
 
     /** Skips reports until one says {@code what}. */
-    Report await(String what) throws InterruptedException {
+    public Report await(String what) throws InterruptedException {
         Report report = next();
         while (!report.what().equals(what)) {
             if (report.what().equals("nothing in time")) {

@@ -3,6 +3,8 @@ package io.concordat.net;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.net.Security.PinnedTrust;
+import io.concordat.net.internal.socket.HostNames;
+import io.concordat.net.internal.socket.SocketKind;
 import io.concordat.transport.Frame;
 import java.io.IOException;
 import java.net.BindException;
@@ -19,20 +21,20 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /** Keys, addresses and configuration of a small cluster whose ports are chosen by the kernel. Closes what it made. */
-final class TestCluster implements AutoCloseable {
-    static final Bytes CLUSTER = Bytes.utf8("sixteen bytes id");
-    static final SortedMap<String, String> AGREED = new TreeMap<>(Map.of("limits.sessions", "7000"));
+public final class TestCluster implements AutoCloseable {
+    public static final Bytes CLUSTER = Bytes.utf8("sixteen bytes id");
+    public static final SortedMap<String, String> AGREED = new TreeMap<>(Map.of("limits.sessions", "7000"));
     private static final SecureRandom RANDOM = new SecureRandom();
 
     final boolean tls;
-    final SortedMap<Integer, Ed25519Key> keys = new TreeMap<>();
-    final Ed25519Key client = Ed25519Key.generate(RANDOM);
+    public final SortedMap<Integer, Ed25519Key> keys = new TreeMap<>();
+    public final Ed25519Key client = Ed25519Key.generate(RANDOM);
     final Ed25519Key admin = Ed25519Key.generate(RANDOM);
     final SortedMap<Integer, InetSocketAddress> clientAddresses = new TreeMap<>();
     private final SortedMap<Integer, InetSocketAddress> peerAddresses = new TreeMap<>();
     private final List<AutoCloseable> open = new ArrayList<>();
 
-    TestCluster(boolean tls, int nodes) {
+    public TestCluster(boolean tls, int nodes) {
         this.tls = tls;
         for (int node = 1; node <= nodes; node++) {
             keys.put(node, Ed25519Key.generate(RANDOM));
@@ -40,12 +42,12 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    static InetSocketAddress loopback(int port) {
+    public static InetSocketAddress loopback(int port) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     /** Linux answers on all of 127/8; other systems have ::1 as their only second loopback address. */
-    static InetAddress secondLoopback() throws IOException {
+    public static InetAddress secondLoopback() throws IOException {
         try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
             return probe.getInetAddress();
         } catch (BindException e) {
@@ -53,7 +55,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    static Ed25519Key unknownKey() {
+    public static Ed25519Key unknownKey() {
         return Ed25519Key.generate(RANDOM);
     }
 
@@ -61,12 +63,12 @@ final class TestCluster implements AutoCloseable {
         return Frame.of(Frame.Kind.PEER, 1, Bytes.utf8("header"), Bytes.utf8(payload));
     }
 
-    InetSocketAddress peerAddress(int node) {
+    public InetSocketAddress peerAddress(int node) {
         return peerAddresses.get(node);
     }
 
     /** For what no report announces. */
-    static void await(BooleanSupplier condition) {
+    public static void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + Recorder.TIMEOUT_SECONDS * 1_000_000_000L;
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
@@ -82,15 +84,15 @@ final class TestCluster implements AutoCloseable {
         return new PinnedTrust(members, Set.of(client.publicKey()), Set.of(admin.publicKey()));
     }
 
-    Security security(Ed25519Key key) {
+    public Security security(Ed25519Key key) {
         return tls ? Security.tls(key, trust()) : Security.insecure(key.publicKey());
     }
 
-    NettyTransport.Config config(int node) {
+    public NettyTransport.Config config(int node) {
         return config(node, loopback(0));
     }
 
-    NettyTransport.Config config(int node, InetSocketAddress peerListen) {
+    public NettyTransport.Config config(int node, InetSocketAddress peerListen) {
         return new NettyTransport.Config(
                 node,
                 CLUSTER,
@@ -104,11 +106,11 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** A bound transport; the other nodes of this cluster made later will know its address. */
-    NettyTransport bound(NettyTransport.Config config) {
+    public NettyTransport bound(NettyTransport.Config config) {
         return bound(config, SocketKind.best(), InetAddress::getAllByName);
     }
 
-    NettyTransport bound(NettyTransport.Config config, SocketKind sockets, HostNames.Lookup lookup) {
+    public NettyTransport bound(NettyTransport.Config config, SocketKind sockets, HostNames.Lookup lookup) {
         NettyTransport transport = new NettyTransport(config, SettingValues.AS_TEXT, sockets, lookup);
         open.add(transport);
         transport.bind();

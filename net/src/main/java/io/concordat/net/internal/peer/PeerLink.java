@@ -1,0 +1,496 @@
+package io.concordat.net.internal.peer;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.MemberNames;
+import io.concordat.error.ErrorCode;
+import io.concordat.net.WireCounters;
+import io.concordat.net.internal.frame.OutboundQueue;
+import io.concordat.net.internal.handshake.ClientHandshake;
+import io.concordat.net.internal.handshake.Connector;
+import io.concordat.net.internal.handshake.ServerHandshake;
+import io.concordat.net.internal.trust.Endpoint;
+import io.concordat.net.internal.trust.Enrolment;
+import io.concordat.net.internal.trust.Hello;
+import io.concordat.net.internal.trust.Hello.ConnectionRole;
+import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport.Lane;
+import io.concordat.transport.Transport.PeerHello;
+import io.concordat.transport.Transport.PeerReceiver;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All lanes between this node and one peer. The peer is connected once every lane is open, and disconnected when the
+ * first one breaks. The node with the lower number dials.
+ *
+ * <p>Thread-safe. Callbacks to the receiver are made under the lock, so that connected and disconnected cannot overtake
+ * each other; sending takes no lock.
+ */
+public final class PeerLink {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+    private static final Lane[] LANES = Lane.values();
+    private static final int MOST_LOGGED = 8;
+    private static final String NOT_ADMITTED = "the newest epoch does not admit its key or its release";
+
+    private final Endpoint endpoint;
+    private final int node;
+    private final PeerReceiver receiver;
+    private final Object lock = new Object();
+    private final @Nullable LaneChannel[] lanes = new LaneChannel[LANES.length];
+    private final @Nullable PeerDialler dialler;
+    private volatile LaneChannel @Nullable [] connected;
+    private volatile boolean comparedSettings;
+    private volatile @Nullable RejectReason refusal;
+    /** What the log says since the last connection: a peer that is down is dialled every second. */
+    private final Set<String> logged = new HashSet<>();
+
+    private long generation;
+    private @Nullable PeerHello theirs;
+    /**
+     * Accepting side: the incarnation and attempt of the dialler that the lanes belong to, and whether it has ended.
+     */
+    private long acceptedIncarnation;
+
+    private long acceptedAttempt;
+    private boolean attemptOver = true;
+    private boolean closed;
+
+    /** {@code dialler} null: the peer dials us. */
+    PeerLink(Endpoint endpoint, int node, PeerReceiver receiver, @Nullable PeerDialler dialler) {
+        this.endpoint = endpoint;
+        this.node = node;
+        this.receiver = receiver;
+        this.dialler = dialler;
+    }
+
+    public int node() {
+        return node;
+    }
+
+    private String shown(int member) {
+        return MemberNames.shown(endpoint.enrolment().history(), member);
+    }
+
+    boolean dials() {
+        return dialler != null;
+    }
+
+    public boolean isConnected() {
+        return connected != null;
+    }
+
+    /** Ends lanes that a new epoch no longer admits. The link is then opened again, with the newest keys. */
+    void review() {
+        long refused = -1;
+        synchronized (lock) {
+            for (LaneChannel lane : lanes) {
+                if (lane != null && !admits(lane)) {
+                    refused = generation;
+                }
+            }
+        }
+        lost(refused, false, NOT_ADMITTED);
+    }
+
+    private boolean admits(LaneChannel lane) {
+        Enrolment enrolment = endpoint.enrolment();
+        return Endpoint.tooOld(lane.hello, enrolment) == null
+                && (!endpoint.tls() || enrolment.keys(node).contains(lane.key));
+    }
+
+    /** Whether one of the two nodes was removed, so that the end of the link is expected. */
+    private boolean isLeaving() {
+        Enrolment enrolment = endpoint.enrolment();
+        return enrolment.removed(node) || enrolment.removed(endpoint.self());
+    }
+
+    void start() {
+        if (dialler != null) {
+            dialler.dialSoon(this);
+        }
+    }
+
+    /** Why either side refused the last attempt; empty while connected. */
+    public Optional<RejectReason> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    public void send(Lane lane, Frame frame) {
+        LaneChannel[] open = connected;
+        if (open == null || !open[lane.ordinal()].offer(frame)) {
+            endpoint.counters().droppedFrames.increment();
+        }
+    }
+
+    /** The lane's I/O thread while connected, else {@code pool}. */
+    public Executor preparing(Lane lane, Executor pool) {
+        LaneChannel[] open = connected;
+        return open == null ? pool : open[lane.ordinal()].ioThread();
+    }
+
+    void received(Lane lane, Frame frame, PeerReceiver.Flow flow) {
+        receiver.received(node, lane, frame, flow);
+    }
+
+    public boolean comparedSettings() {
+        return comparedSettings;
+    }
+
+    PeerHello hello() {
+        return receiver.hello(node);
+    }
+
+    /** Dialling side: begins a new set of lanes and returns its number, or -1 after the link was closed. */
+    long begin() {
+        synchronized (lock) {
+            return closed ? -1 : ++generation;
+        }
+    }
+
+    /** Accepting side: adds the lane, or returns why not. */
+    @Nullable
+    RejectReason accept(ChannelHandlerContext ctx, ServerHandshake handshake, Hello hello) {
+        Lane lane = hello.lane();
+        if (dialler != null || lane == null) {
+            return new RejectReason(
+                    ErrorCode.MALFORMED, "node " + endpoint.self() + " dials node " + node + ", not it us");
+        }
+        PeerHello facts = hello();
+        LaneChannel channel;
+        synchronized (lock) {
+            boolean sameIncarnation = hello.facts().incarnation() == acceptedIncarnation;
+            if (closed
+                    || sameIncarnation && hello.attempt() < acceptedAttempt
+                    || sameIncarnation && hello.attempt() == acceptedAttempt && attemptOver) {
+                return new RejectReason(ErrorCode.BUSY, "that attempt has been replaced");
+            }
+            if (!sameIncarnation || hello.attempt() > acceptedAttempt) {
+                // The dialler had closed the old lanes before it dialled again, even if this side has not detected that
+                // yet.
+                tearDown(!sameIncarnation, "replaced by a newer connection");
+                generation++;
+                acceptedIncarnation = hello.facts().incarnation();
+                acceptedAttempt = hello.attempt();
+                attemptOver = false;
+            }
+            channel = new LaneChannel(this, lane, generation, ctx.channel(), hello);
+            Endpoint.establish(ctx, handshake, () -> endpoint.limits().peerFrameBytes(), channel);
+            if (!join(generation, channel, hello.facts())) {
+                channel.close();
+                return null;
+            }
+        }
+        // After join: the dialler must not be connected before this side is.
+        Endpoint.write(
+                ctx.channel(),
+                endpoint.hello(ConnectionRole.PEER, node, lane, hello.attempt(), facts)
+                        .toFrame());
+        return null;
+    }
+
+    /** False when that set of lanes is over or has this lane already: the caller closes the channel. */
+    boolean join(long ofGeneration, LaneChannel channel, PeerHello facts) {
+        synchronized (lock) {
+            int at = channel.lane().ordinal();
+            if (closed || ofGeneration != generation || lanes[at] != null) {
+                return false;
+            }
+            if (!admits(channel)) {
+                lost(generation, false, NOT_ADMITTED);
+                return false;
+            }
+            if (theirs != null && theirs.incarnation() != facts.incarnation()) {
+                lost(generation, true, "restarted while we dialled");
+                return false;
+            }
+            theirs = theirs == null || channel.lane() == Lane.CONTROL ? facts : theirs;
+            lanes[at] = channel;
+            LaneChannel[] all = new LaneChannel[LANES.length];
+            for (int i = 0; i < all.length; i++) {
+                LaneChannel open = lanes[i];
+                if (open == null) {
+                    // Receives nothing before the receiver has the report that the peer is connected.
+                    channel.pause();
+                    return true;
+                }
+                all[i] = open;
+            }
+            LOG.info("node {}: connected to node {}", shown(endpoint.self()), shown(node));
+            refusal = null;
+            logged.clear();
+            comparedSettings = endpoint.comparesSettings(channel.hello);
+            connected = all;
+            if (dialler != null) {
+                dialler.succeeded();
+            }
+            receiver.connected(node, theirs);
+            for (LaneChannel open : all) {
+                open.resume();
+            }
+            return true;
+        }
+    }
+
+    /** A lane broke or could not be opened. Later reports about the same set of lanes are ignored. */
+    void lost(long ofGeneration, boolean reset, String reason) {
+        synchronized (lock) {
+            if (closed || ofGeneration != generation) {
+                return;
+            }
+            tearDown(reset, reason);
+            generation++;
+            attemptOver = true;
+        }
+        if (dialler != null) {
+            dialler.dialLater(this);
+        }
+    }
+
+    /** As {@link #lost}, when a hello was answered with a refusal, by either side. */
+    void refused(long ofGeneration, RejectReason why) {
+        RejectReason before = refusal;
+        refusal = why;
+        boolean leaving = isLeaving();
+        if (!leaving && !why.equals(before) && why.code() != ErrorCode.CONNECTION_LOST) {
+            LOG.warn("node {}: node {} cannot be reached: {}", shown(endpoint.self()), shown(node), why);
+        }
+        if (dialler != null && why.code() != ErrorCode.CONNECTION_LOST) {
+            dialler.slowDown(leaving && why.code() != ErrorCode.BUSY);
+        }
+        lost(ofGeneration, false, why.toString());
+    }
+
+    private boolean isNews(String cause) {
+        synchronized (lock) {
+            return !closed && !isLeaving() && logged.size() < MOST_LOGGED && logged.add(cause);
+        }
+    }
+
+    void close() {
+        synchronized (lock) {
+            if (!closed) {
+                tearDown(false, "closed");
+                closed = true;
+            }
+        }
+    }
+
+    private void tearDown(boolean reset, String reason) {
+        boolean wasConnected = connected != null;
+        connected = null;
+        theirs = null;
+        for (int i = 0; i < lanes.length; i++) {
+            LaneChannel lane = lanes[i];
+            lanes[i] = null;
+            if (lane != null) {
+                lane.close();
+            }
+        }
+        if (wasConnected) {
+            LOG.info("node {}: lost node {}: {}", shown(endpoint.self()), shown(node), reason);
+            receiver.disconnected(node, reset);
+        }
+    }
+
+    /** One lane's connection to a peer, after the hello. */
+    static final class LaneChannel extends ChannelInboundHandlerAdapter implements PeerReceiver.Flow {
+        private static final Logger LOG = LoggerFactory.getLogger(LaneChannel.class);
+
+        private final PeerLink link;
+        private final Lane lane;
+        private final long generation;
+        private final Channel channel;
+        private final Hello hello;
+        private final Bytes key;
+        private final Bytes ownKey;
+        private final OutboundQueue outbound;
+        private final WireCounters counters;
+        private volatile boolean closedByUs;
+
+        LaneChannel(PeerLink link, Lane lane, long generation, Channel channel, Hello hello) {
+            Endpoint endpoint = link.endpoint;
+            this.hello = hello;
+            this.key = Endpoint.provenKey(channel).orElse(Bytes.EMPTY);
+            this.ownKey = endpoint.current().publicKey();
+            this.link = link;
+            this.lane = lane;
+            this.generation = generation;
+            this.channel = channel;
+            this.outbound = new OutboundQueue(channel, () -> endpoint.limits().connectionOutboundBytes());
+            this.counters = endpoint.counters();
+        }
+
+        Lane lane() {
+            return lane;
+        }
+
+        boolean offer(Frame frame) {
+            return outbound.offer(frame);
+        }
+
+        Executor ioThread() {
+            return channel.eventLoop();
+        }
+
+        void close() {
+            closedByUs = true;
+            channel.close();
+        }
+
+        @Override
+        public void pause() {
+            channel.config().setAutoRead(false);
+        }
+
+        @Override
+        public void resume() {
+            channel.config().setAutoRead(true);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) throws MalformedException {
+            if (closedByUs || !(message instanceof Frame frame)) {
+                return;
+            }
+            if (frame.kind() != Frame.Kind.PEER) {
+                throw new MalformedException("a node sent " + frame.kind() + " on lane " + lane);
+            }
+            link.received(lane, frame, this);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            // The other side closed or reset the connection: its process has ended, or the network has failed. After a
+            // rotation it closes the lanes of the old key and lives on, so this node must not give up its leader.
+            boolean rotated = !ownKey.equals(link.endpoint.current().publicKey());
+            link.lost(generation, !closedByUs && !rotated, "lane " + lane + " closed");
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (cause instanceof MalformedException || cause instanceof DecoderException) {
+                counters.malformed.increment();
+                closedByUs = true;
+            } else if (!(cause instanceof IOException)) {
+                LOG.error("The connection to node {} has failed on lane {} and is closed.", link.node(), lane, cause);
+                closedByUs = true;
+            } else if (String.valueOf(cause.getMessage()).contains("timed out")) {
+                // Only this kernel gave up; the other one has not reported that the process has ended.
+                closedByUs = true;
+            }
+            LOG.info("closing lane {} of node {}: {}", lane, link.node(), cause.toString());
+            Endpoint.stopReading(channel);
+            ctx.close();
+        }
+    }
+
+    /**
+     * Dials one peer, all lanes at once. After a failure it waits, first 50 ms, then twice as long each time, up to 1
+     * s.
+     */
+    static final class PeerDialler {
+        private static final Logger LOG = LoggerFactory.getLogger(PeerDialler.class);
+        private static final long SHORTEST_MILLIS = 50;
+        private static final long LONGEST_MILLIS = 1_000;
+        private static final long LEAVING_MILLIS = 60_000;
+
+        private final Connector connector;
+        private final int node;
+        private volatile long pauseMillis = SHORTEST_MILLIS;
+
+        PeerDialler(Connector connector, int node) {
+            this.connector = connector;
+            this.node = node;
+        }
+
+        void dial(PeerLink link) {
+            long generation = link.begin();
+            if (generation < 0) {
+                return;
+            }
+            PeerHello facts = link.hello();
+            for (Lane lane : Lane.values()) {
+                Hello hello = connector.endpoint().hello(ConnectionRole.PEER, node, lane, generation, facts);
+                connector.connect(hello, new Opening(link, lane, generation));
+            }
+        }
+
+        /** On an I/O thread: the receiver's callbacks come from nowhere else. */
+        void dialSoon(PeerLink link) {
+            connector.loops().next().execute(() -> dial(link));
+        }
+
+        void dialLater(PeerLink link) {
+            long pause = pauseMillis;
+            pauseMillis = Math.min(LONGEST_MILLIS, pause * 2);
+            // Jitter: nodes that lost each other together must not all dial in step.
+            long jittered = pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+            try {
+                connector.loops().next().schedule(() -> dial(link), jittered, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("not dialling node {} again: closed", node, e);
+            }
+        }
+
+        void succeeded() {
+            pauseMillis = SHORTEST_MILLIS;
+        }
+
+        /** The peer refuses this node. An operator or a certificate can change that, but not after a removal. */
+        void slowDown(boolean leaving) {
+            pauseMillis = leaving ? LEAVING_MILLIS : LONGEST_MILLIS;
+        }
+    }
+
+    private record Opening(PeerLink link, Lane lane, long generation) implements ClientHandshake.Result {
+        @Override
+        public void accepted(ChannelHandlerContext ctx, ClientHandshake hello, Hello theirs) {
+            LaneChannel channel = new LaneChannel(link, lane, generation, ctx.channel(), theirs);
+            Endpoint.establish(ctx, hello, () -> link.endpoint.limits().peerFrameBytes(), channel);
+            if (!link.join(generation, channel, theirs.facts())) {
+                channel.close();
+            }
+        }
+
+        @Override
+        public void refused(RejectReason refusal) {
+            if (refusal.code() == ErrorCode.CONNECTION_LOST && link.isNews(refusal.message())) {
+                LOG.info(
+                        "node {}: no connection to node {}: {}",
+                        link.shown(link.endpoint.self()),
+                        link.shown(link.node),
+                        refusal.message());
+            }
+            link.refused(generation, refusal);
+        }
+
+        @Override
+        public void unresolved(RejectReason refusal) {
+            if (link.isNews("unresolved")) {
+                LOG.warn(
+                        "node {}: node {} cannot be reached: {}. The lookup is repeated every second."
+                                + " Check the name service. Correct a wrong host with `concordat member move`, or"
+                                + " without a quorum in addresses.toml beside cluster.toml.",
+                        link.shown(link.endpoint.self()),
+                        link.shown(link.node),
+                        refusal.message());
+            }
+            link.refused(generation, refusal);
+        }
+    }
+}
