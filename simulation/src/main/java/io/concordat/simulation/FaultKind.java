@@ -1,5 +1,6 @@
 package io.concordat.simulation;
 
+import io.concordat.simulation.internal.plan.FaultSelection;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -1,6 +1,8 @@
 package io.concordat.simulation;
 
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.internal.world.ByzantineCounts;
+import io.concordat.simulation.internal.world.FaultCounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,12 +1,24 @@
 package io.concordat.simulation;
 
 import io.concordat.change.Configuration;
-import io.concordat.simulation.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.SimulationResult.Violation;
+import io.concordat.simulation.internal.clients.SimulatedClient;
+import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
+import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.faults.DifferingMembers;
+import io.concordat.simulation.internal.faults.FaultInjector;
+import io.concordat.simulation.internal.faults.Healing;
+import io.concordat.simulation.internal.faults.InvalidChanges;
+import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.SimulationPlan;
+import io.concordat.simulation.internal.restore.SeededRestores;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import io.concordat.simulation.internal.world.ByzantineCounts;
+import io.concordat.simulation.internal.world.FaultCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

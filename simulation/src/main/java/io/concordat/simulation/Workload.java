@@ -5,7 +5,9 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.Printable;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.RegisterMachine.RegisterModel;
+import io.concordat.simulation.internal.machines.RegisterMachine;
+import io.concordat.simulation.internal.machines.RegisterMachine.RegisterModel;
+import io.concordat.simulation.internal.machines.TypedModel;
 import java.util.function.Function;
 import java.util.function.Supplier;
 

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.faults.DifferingMembers;
 import io.concordat.simulation.internal.machines.Table;
 import io.concordat.simulation.internal.machines.Table.Home;
 import io.concordat.simulation.internal.machines.TableWorkload;
+import io.concordat.simulation.internal.monitor.StateDamage;
+import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.plan.SimulationPlan;
+import io.concordat.simulation.internal.world.Configurations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
-import io.concordat.simulation.SimulatedClient.ClientBehaviour;
+import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

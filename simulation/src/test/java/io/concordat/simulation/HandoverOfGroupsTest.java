@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.Configuration;
+import io.concordat.simulation.internal.clients.SimulatedAdministrator;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;

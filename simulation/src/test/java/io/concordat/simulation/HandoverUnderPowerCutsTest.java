@@ -4,6 +4,9 @@ import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.ArrayList;
 import java.util.List;

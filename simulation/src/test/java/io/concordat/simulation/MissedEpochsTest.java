@@ -4,6 +4,10 @@ import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.ClusterMember;
+import io.concordat.simulation.internal.clients.SimulatedClient;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.world.Configurations;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.internal.Revisions;
 import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

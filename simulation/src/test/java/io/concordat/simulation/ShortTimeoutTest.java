@@ -4,6 +4,7 @@ import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.Configuration;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.transport.Frame;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.simulation.CrowdedCluster.Member;
+import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.simulation.internal.machines.RegisterMachine;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,0 +1,556 @@
+package io.concordat.simulation.internal.clients;
+
+import io.concordat.api.Outcome;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.client.ClientSession;
+import io.concordat.client.ClusterClient;
+import io.concordat.crypto.Signer;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.FaultKind;
+import io.concordat.simulation.internal.SimulatedLimiterClient;
+import io.concordat.simulation.internal.SimulatedServiceClient;
+import io.concordat.simulation.internal.byzantine.HostileDialer;
+import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.invariants.Invariants;
+import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.SimulatedRuntime;
+import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import io.concordat.transport.wire.ClientWire.StatusReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client machine that runs the production client. It opens sessions, submits commands and reads at its own pace,
+ * crashes and returns, and compares every answer with what replicas have executed.
+ */
+public final class SimulatedClient {
+    /** PBFT needs five messages one after another, and a request may wait as long for those before it. */
+    private static final long ONE_WAY_TRIPS = 10;
+
+    private static final long MILLI = 1_000_000;
+    private static final int MAX_IN_FLIGHT = 16;
+    /** By then the cluster has its first leader. */
+    private static final long FIRST_LEADER = 4_000 * MILLI;
+
+    private final SimulatedCluster cluster;
+    private final int group;
+    private final Invariants invariants;
+    private final int machine;
+    private final boolean small;
+    private final ClientBehaviour behaviour;
+    private final Tally tally;
+    private final RandomSource random;
+    private final NodeClock clock;
+    private final long pace;
+    private final double reads;
+    private final boolean readsFromAnyNode;
+
+    private Incarnation incarnation;
+    private @Nullable ClusterClient client;
+    private @Nullable ClientSession session;
+    private long timeToLive;
+    private long pausedUntil;
+    private @Nullable SimulatedServiceClient services;
+    private @Nullable SimulatedLimiterClient limiter;
+    private boolean opening;
+    private boolean quiet;
+    private boolean rests;
+    private int inFlight;
+    private long commands;
+
+    /** How the operations of all clients ended. */
+    public static final class Tally {
+        public long asked;
+        public long replied;
+        public long refused;
+        public long unknown;
+    }
+
+    /**
+     * All clients of group 0.
+     *
+     * @param behaviours one for each client
+     */
+    public static List<SimulatedClient> all(
+            SimulatedCluster cluster, Tally tally, Supplier<ClientBehaviour> behaviours) {
+        List<SimulatedClient> clients = new ArrayList<>();
+        for (int i = 0; i < cluster.plan.clients; i++) {
+            clients.add(new SimulatedClient(cluster, SimulatedCluster.GROUP, i, tally, behaviours.get()));
+        }
+        return clients;
+    }
+
+    /** The one client of another group. It has the key of the first client of group 0. */
+    public static SimulatedClient ofGroup(SimulatedCluster cluster, int group, Tally tally) {
+        return new SimulatedClient(cluster, group, 0, tally, ClientBehaviour.CORRECT);
+    }
+
+    private SimulatedClient(SimulatedCluster cluster, int group, int number, Tally tally, ClientBehaviour behaviour) {
+        this.group = group;
+        this.invariants = cluster.invariantsOf(group);
+        this.cluster = cluster;
+        this.behaviour = behaviour;
+        // The last client neither floods nor stops reading: it must be served beside the others.
+        this.small = number > 0 && number == cluster.plan.clients - 1;
+        this.machine = group == SimulatedCluster.GROUP
+                ? cluster.machines.client(number)
+                : cluster.machines.clientOfGroup(group);
+        this.tally = tally;
+        this.random = cluster.random.split();
+        this.clock = new NodeClock(cluster.time, random.nextLong() >>> 4);
+        // Stale answers appear when one client reads quickly on one side while another writes on the other.
+        this.pace = (random.chance(0.3) ? random.between(4, 15) : random.between(10, 150)) * MILLI;
+        this.reads = random.between(1, 9) / 10.0;
+        this.readsFromAnyNode = random.chance(0.5);
+        this.incarnation = new Incarnation(machine, 0, name());
+        incarnation.end();
+        cluster.epochs.onInForce(configuration -> replaceUselessFiles());
+    }
+
+    /** A client that knows no remaining member needs new files, and a restart. */
+    private void replaceUselessFiles() {
+        if (up() && !cluster.epochs.leadsToCluster(client().history())) {
+            crash(MILLI);
+        }
+    }
+
+    public int group() {
+        return group;
+    }
+
+    public boolean knows(int node) {
+        return client().nodes().contains(node);
+    }
+
+    private static int anyMember(ClusterClient client, RandomSource random) {
+        List<Integer> members = client.allMembers();
+        return members.get(random.below(members.size()));
+    }
+
+    private String name() {
+        return "client-" + machine;
+    }
+
+    public int inFlight() {
+        return inFlight;
+    }
+
+    public ClusterClient client() {
+        return Objects.requireNonNull(client, "started");
+    }
+
+    public boolean up() {
+        return incarnation.alive();
+    }
+
+    public void start() {
+        if (incarnation.alive()) {
+            return;
+        }
+        Incarnation next = new Incarnation(machine, incarnation.number() + 1, name());
+        incarnation = next;
+        pausedUntil = 0;
+        inFlight = 0;
+        session = null;
+        opening = false;
+        Signer key =
+                cluster.plan.signatures.signer(group == SimulatedCluster.GROUP ? machine : cluster.machines.client(0));
+        client = cluster.newClient(
+                cluster.network.dialer(machine, next, key.publicKey()),
+                key,
+                group,
+                new SimulatedRuntime(cluster.time, next, clock, random.split()),
+                task -> cluster.time.after(1 + random.nextLong(20_000), next, Activity.WORKLOAD, task));
+        if (cluster.services && group == SimulatedCluster.GROUP) {
+            services = new SimulatedServiceClient(
+                    client, next.toString(), cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT), invariants.locks);
+            limiter = cluster.plan.limiter ? new SimulatedLimiterClient(client, invariants.rates) : null;
+        }
+        tick();
+    }
+
+    /** How many events of its session it has not received. */
+    public long missingEvents() {
+        return session == null || !session.usable() ? 0 : invariants.clients.undelivered(session.id());
+    }
+
+    public void crash(long downNanos) {
+        Incarnation dying = incarnation;
+        if (session != null) {
+            invariants.clients.orphaned(session.id(), timeToLive);
+        }
+        dying.end();
+        cluster.network.clientGone(dying);
+        cluster.time.after(downNanos, null, Activity.CONTROL, this::start);
+    }
+
+    public void pause(long nanos) {
+        pausedUntil = Math.max(pausedUntil, cluster.time.now() + nanos);
+        incarnation.freezeUntil(cluster.time.now() + nanos);
+    }
+
+    /** Tasks that a pause has delayed run at this time, also after the end of the faults. */
+    public long pausedUntil() {
+        return pausedUntil;
+    }
+
+    /** Opens many sessions at once, sends all commands in each, and closes them. */
+    public void flood(int sessions, int commandsEach) {
+        if (!incarnation.alive()) {
+            return;
+        }
+        for (int i = 0; i < sessions; i++) {
+            long timeout = random.between(300, 5_000) * MILLI;
+            client().openSession(Duration.ofMillis(random.between(2_000, 15_000)), Duration.ofNanos(timeout))
+                    .whenComplete((opened, failure) -> {
+                        for (int c = 0; opened != null && c < commandsEach; c++) {
+                            submit(opened, timeout, outcome -> {});
+                        }
+                        if (opened != null) {
+                            opened.close(Duration.ofSeconds(2));
+                        }
+                    });
+        }
+    }
+
+    /** Sends no new operations on its own for a while. */
+    public void rest(boolean begins) {
+        rests = begins;
+    }
+
+    /** Does not read from its connections for a while. */
+    public void stopReading(long nanos) {
+        cluster.network.reads(machine, false);
+        cluster.time.after(nanos, null, Activity.FAULT, () -> cluster.network.reads(machine, true));
+    }
+
+    /** Ends all faults of this client. It sends no new operations on its own. */
+    public void quiesce() {
+        quiet = true;
+        cluster.network.reads(machine, true);
+        incarnation.thaw();
+        start();
+    }
+
+    private void tick() {
+        cluster.time.after(1 + random.nextLong(2 * pace), incarnation, Activity.WORKLOAD, () -> {
+            tick();
+            if (services != null) {
+                services.step(quiet || rests, session);
+            }
+            if (limiter != null) {
+                limiter.step(quiet || rests, session);
+            }
+            if (!quiet && !rests && inFlight < MAX_IN_FLIGHT) {
+                act();
+            }
+        });
+    }
+
+    private void act() {
+        int burst = random.chance(0.1) ? random.below(6) + 1 : 1;
+        for (int i = 0; i < burst; i++) {
+            long timeout = random.between(300, 5_000) * MILLI + travelling();
+            if (random.chance(0.05)) {
+                compareState(anyMember(client(), random), index -> {});
+            } else if (random.chance(reads)) {
+                read(timeout, outcome -> {});
+            } else {
+                write(timeout, outcome -> {});
+            }
+        }
+        if (session != null && random.chance(0.01)) {
+            closeSession();
+        }
+    }
+
+    public void closeSession() {
+        if (session != null) {
+            session.close(Duration.ofSeconds(2));
+            session = null;
+        }
+    }
+
+    /** Passes on how many bytes {@code node} holds for clients, or -1. */
+    public void pendingBytes(int node, LongConsumer bytes) {
+        status(node).whenComplete((status, failure) -> bytes.accept(status == null ? -1 : status.getPendingBytes()));
+    }
+
+    /** Fails for a node of an epoch that this client has yet to learn. */
+    private CompletableFuture<StatusReply> status(int node) {
+        return client().allMembers().contains(node)
+                ? client().status(node, 0, Duration.ofSeconds(1))
+                : CompletableFuture.failedFuture(new IllegalStateException("node " + node + " is not known yet"));
+    }
+
+    /** Compares the state root of {@code node} with those of others, and passes on its index, or -1. */
+    public void compareState(int node, LongConsumer index) {
+        status(node).whenComplete((status, failure) -> {
+            if (status == null || status.getStateHash().isEmpty()) {
+                index.accept(-1L);
+                return;
+            }
+            if (!cluster.byzantine.contains(node)) {
+                invariants.root(
+                        node,
+                        status.getStateIndex(),
+                        Bytes.wrap(status.getStateHash().toByteArray()));
+            }
+            index.accept(status.getStateIndex());
+        });
+    }
+
+    /** Submits a new command; refused without a session, which is opened then. */
+    public void write(long timeoutNanos, Consumer<Outcome> then) {
+        ClientSession open = session;
+        if (open == null || !open.usable()) {
+            openSession(timeoutNanos);
+            then.accept(new Outcome.Refused("NO_SESSION", "not open yet"));
+            return;
+        }
+        submit(open, timeoutNanos, then);
+    }
+
+    private void submit(ClientSession open, long timeoutNanos, Consumer<Outcome> then) {
+        long id = machine * 1_000_000_000L + ++commands;
+        Bytes command = cluster.plan.workload.command().next(random);
+        Bytes sent = new ByteWriter(16).u64(id).raw(command).toBytes();
+        long begun = begin();
+        long sentAt = cluster.time.now();
+        behaviour.submit(open, sent, Duration.ofNanos(timeoutNanos), sentAt).whenComplete((outcome, failure) -> {
+            finish(() -> "command " + id, sentAt, outcome);
+            if (outcome instanceof Outcome.Reply reply) {
+                replied(id, begun, reply.bytes());
+            } else if (outcome instanceof Outcome.Refused refused) {
+                invariants.clients.refused(id);
+                if (refused.code().startsWith("SESSION")) {
+                    session = null;
+                }
+            }
+            then.accept(outcome);
+        });
+    }
+
+    private long begin() {
+        inFlight++;
+        tally.asked++;
+        return invariants.clients.begins();
+    }
+
+    private void finish(Supplier<String> what, long sentAt, Outcome outcome) {
+        inFlight--;
+        if (small && cluster.onlyClientFaults() && sentAt > FIRST_LEADER) {
+            invariants.clients.served(what.get(), outcome, cluster.time.now() - sentAt - travelling());
+        }
+        if (cluster.tracer.on()) {
+            cluster.tracer.line(machine, "answer", what.get() + " -> " + outcome);
+        }
+        if (outcome instanceof Outcome.Reply) {
+            tally.replied++;
+        } else if (outcome instanceof Outcome.Refused) {
+            tally.refused++;
+        } else {
+            tally.unknown++;
+        }
+    }
+
+    private void replied(long id, long begun, Bytes reply) {
+        try {
+            ByteReader in = new ByteReader(reply);
+            CommandPosition position = new CommandPosition(in.u64(), in.u32());
+            Bytes result = in.raw(in.remaining());
+            invariants.clients.answered(() -> "command " + id, begun, position.order(), false);
+            Bytes executed = invariants.execution.resultAt(position);
+            if (!result.equals(executed)) {
+                invariants.checks.violated(
+                        "reply-was-executed",
+                        "command " + id + " got " + result + " from " + position + ", where the result was "
+                                + executed);
+            }
+        } catch (MalformedException e) {
+            invariants.checks.violated("reply-well-formed", "command " + id + ": " + reply);
+        }
+    }
+
+    public void read(long timeoutNanos, Consumer<Outcome> then) {
+        Bytes query = cluster.plan.workload.query().next(random);
+        invariants.clients.asks(query);
+        int node = readsFromAnyNode && random.chance(0.5) ? anyMember(client(), random) : 0;
+        long begun = begin();
+        long sentAt = cluster.time.now();
+        behaviour
+                .query(client(), query, node, Duration.ofNanos(timeoutNanos), sentAt)
+                .whenComplete((outcome, failure) -> {
+                    finish(() -> "query " + query, sentAt, outcome);
+                    if (node == 0) { // a read at a chosen node ends with its connection
+                        invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
+                    }
+                    if (outcome instanceof Outcome.Reply reply) {
+                        answered(query, begun, reply.bytes());
+                    }
+                    then.accept(outcome);
+                });
+    }
+
+    private void answered(Bytes query, long begun, Bytes answer) {
+        try {
+            ByteReader in = new ByteReader(answer);
+            long index = in.u64();
+            invariants.clients.answered(() -> "query " + query, begun, CommandPosition.afterBatch(index), true);
+            invariants.clients.read(index, query, in.raw(in.remaining()));
+        } catch (MalformedException e) {
+            invariants.checks.violated("reply-well-formed", "query " + query + ": " + answer);
+        }
+    }
+
+    /** How long the messages of one request travel, at most. */
+    private long travelling() {
+        return ONE_WAY_TRIPS * cluster.plan.delayNanos;
+    }
+
+    private void openSession(long timeoutNanos) {
+        if (opening) {
+            return;
+        }
+        opening = true;
+        EventReceiver receiver = new EventReceiver();
+        long nanos = random.between(2_000, 15_000) * MILLI;
+        client().openSession(Duration.ofNanos(nanos), Duration.ofNanos(timeoutNanos), receiver)
+                .whenComplete((opened, failure) -> {
+                    opening = false;
+                    session = opened;
+                    timeToLive = nanos;
+                    receiver.of = opened;
+                });
+    }
+
+    private final class EventReceiver implements ClientSession.Listener {
+        private @Nullable ClientSession of;
+
+        @Override
+        public void event(long number, Bytes event) {
+            if (of != null) {
+                invariants.clients.delivered(of.id(), number, event);
+            }
+        }
+
+        @Override
+        public void lost(String code) {
+            if (session == of) {
+                session = null;
+            }
+        }
+    }
+
+    /**
+     * How a simulated client sends operations and reads the answers. Tests replace it, to show that the invariants
+     * detect incorrect clients.
+     */
+    public interface ClientBehaviour {
+        ClientBehaviour CORRECT = new ClientBehaviour() {};
+
+        /** @param nanos virtual time */
+        default CompletableFuture<Outcome> submit(ClientSession session, Bytes command, Duration timeout, long nanos) {
+            return session.submit(command, timeout);
+        }
+
+        /**
+         * @param node the node to ask; 0 for the leader
+         * @param nanos virtual time
+         */
+        default CompletableFuture<Outcome> query(
+                ClusterClient client, Bytes query, int node, Duration timeout, long nanos) {
+            return client.query(query, node, timeout);
+        }
+    }
+
+    /**
+     * An enrolled client that sends what no correct client sends: the production client, behind connections that change
+     * any field. Its answers are ignored. Other clients must be served as before.
+     */
+    public static final class HostileClient {
+        private static final long MILLI = 1_000_000;
+        private static final long OWN_SEED = 0x686F7374696C65L;
+
+        private final SimulatedCluster cluster;
+        private final RandomSource random;
+        private final Incarnation incarnation;
+        private final HostileDialer dialer;
+        private final ClusterClient client;
+        private @Nullable ClientSession session;
+
+        public HostileClient(SimulatedCluster cluster, long seed) {
+            this.cluster = cluster;
+            this.random = new SeededRandom(seed ^ OWN_SEED);
+            int machine = (int) cluster.byzantine.colludingClient();
+            this.incarnation = new Incarnation(machine, 1, "hostile-client");
+            Signer key = cluster.plan.signatures.signer(machine);
+            this.dialer = new HostileDialer(
+                    cluster.network.dialer(machine, incarnation, key.publicKey()),
+                    key,
+                    cluster.time::now,
+                    cluster.byzantine.scope(machine));
+            cluster.network.denyAdministration(machine);
+            NodeClock clock = new NodeClock(cluster.time, random.nextLong() >>> 4);
+            this.client = cluster.newClient(
+                    dialer,
+                    key,
+                    SimulatedCluster.GROUP,
+                    new SimulatedRuntime(cluster.time, incarnation, clock, random.split()),
+                    Runnable::run);
+            tick();
+        }
+
+        public void stop() {
+            incarnation.end();
+            cluster.network.clientGone(incarnation);
+        }
+
+        public SortedMap<String, SortedMap<String, Long>> changedFields() {
+            return dialer.changedFields();
+        }
+
+        private void tick() {
+            cluster.time.after(random.between(5, 100) * MILLI, incarnation, Activity.WORKLOAD, () -> {
+                act();
+                tick();
+            });
+        }
+
+        private void act() {
+            Duration timeout = Duration.ofMillis(random.between(100, 2_000));
+            int node = anyMember(client, random);
+            ClientSession open = session;
+            CompletableFuture<?> unused;
+            switch (random.below(10)) {
+                case 0 -> unused = client.query(cluster.plan.workload.query().next(random), timeout);
+                case 1 -> unused = client.query(cluster.plan.workload.query().next(random), node, timeout);
+                case 2 -> unused = client.status(node, 0, timeout);
+                default -> {
+                    if (open == null || !open.usable() || random.chance(0.05)) {
+                        unused = client.openSession(Duration.ofMillis(random.between(500, 5_000)), timeout)
+                                .thenAccept(opened -> session = opened);
+                    } else if (random.chance(0.02)) {
+                        unused = open.close(timeout);
+                    } else {
+                        unused = open.submit(cluster.byzantine.command(), timeout);
+                    }
+                }
+            }
+        }
+    }
+}

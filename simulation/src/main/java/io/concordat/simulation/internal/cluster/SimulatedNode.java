@@ -1,0 +1,419 @@
+package io.concordat.simulation.internal.cluster;
+
+import io.concordat.api.StateMachine;
+import io.concordat.batch.GroupContext;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochUpdate;
+import io.concordat.crypto.Verifier;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.error.ErrorCode;
+import io.concordat.error.StartRefused;
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.Protocol.Role;
+import io.concordat.protocol.ProtocolFactory;
+import io.concordat.protocol.ProtocolStart;
+import io.concordat.simulation.internal.disk.OpenDisk;
+import io.concordat.simulation.internal.disk.SimulatedDisk;
+import io.concordat.simulation.internal.invariants.DiskImage;
+import io.concordat.simulation.internal.monitor.ReplicaMonitor;
+import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.SimulatedRuntime;
+import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import io.concordat.simulation.internal.world.ByzantineCounts;
+import io.concordat.simulation.internal.world.Configurations;
+import io.concordat.simulation.internal.world.FaultCounts;
+import io.concordat.simulation.internal.world.SimulatedWorld;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One machine: its clock and disk, and its process from start to crash to start. */
+public final class SimulatedNode {
+    /** A NEW-VIEW of four members with a full window has about 800. */
+    private static final int MAX_CHECKS = 1_500;
+
+    public final int number;
+    public final NodeClock clock;
+    public final SimulatedDisk disk;
+    public final NodeFiles files;
+    /** Of group 0. */
+    public final ReplicaMonitor monitor;
+
+    private final List<ReplicaMonitor> monitors = new ArrayList<>();
+    private final Map<Integer, Supplier<StateMachine>> machines = new TreeMap<>();
+    private final SimulatedWorld world;
+    private final boolean byzantine;
+    private Incarnation incarnation;
+    private @Nullable SimulatedEpochHost epochs;
+    private @Nullable ReplicaHost host;
+    private @Nullable Runnable ifStoreIsNewer;
+    private boolean mayFail;
+    private boolean destroyed;
+    private boolean lossAsLearner;
+
+    /** @param history in the files with which it is set up */
+    SimulatedNode(int number, SimulatedWorld world, EpochHistory history) {
+        this.number = number;
+        this.world = world;
+        this.clock = new NodeClock(world.time, world.random.nextLong() >>> 4);
+        clock.late(world.plan.lateNanos);
+        this.files = new NodeFiles(number, world.plan.signatures, history);
+        this.byzantine = world.byzantine.contains(number);
+        for (int group = 0; group < world.possibleGroups(); group++) {
+            monitors.add(new ReplicaMonitor(number, group, world));
+        }
+        this.monitor = monitors.get(SimulatedWorld.GROUP);
+        this.disk = new SimulatedDisk(
+                world.time,
+                world.random.split(),
+                world.plan.sync,
+                DiskImage.all(monitors.stream().map(ReplicaMonitor::image).toList()));
+        this.incarnation = new Incarnation(number, 0, name());
+        incarnation.end();
+    }
+
+    private String name() {
+        return "node-" + number;
+    }
+
+    public Incarnation incarnation() {
+        return incarnation;
+    }
+
+    public boolean up() {
+        return incarnation.alive();
+    }
+
+    /** For reports. */
+    public String role() {
+        if (!up()) {
+            return "down";
+        }
+        return votes() || monitor.running() ? monitor.role().name().toLowerCase(Locale.ROOT) : "learner";
+    }
+
+    /** The same over all incarnations, as a durable store must be. */
+    Supplier<StateMachine> machines(int group) {
+        Supplier<Supplier<StateMachine>> perMember = world.plan.perMember;
+        return perMember == null
+                ? world.plan.workload.machine()
+                : machines.computeIfAbsent(group, same -> perMember.get());
+    }
+
+    public ReplicaMonitor monitor(int group) {
+        return monitors.get(group);
+    }
+
+    private Stream<ReplicaMonitor> hosted() {
+        return monitors.stream().limit(world.decisions.newest().groups().size());
+    }
+
+    /** In the newest epoch. */
+    public boolean votes() {
+        return world.decisions.newest().roster().voter(number).isPresent();
+    }
+
+    /** Whether it runs and, as a voter, has had all its promises for a while, in the newest epoch of all groups. */
+    public boolean intact() {
+        return up() && (!votes() || hosted().allMatch(ReplicaMonitor::intact));
+    }
+
+    /** If the loss came after its READY for a promotion, it becomes a voter that needs a recovery. */
+    public boolean learnerWithLoss() {
+        return lossAsLearner && !votes();
+    }
+
+    /** The disk may have lost its last records. */
+    public void damaged() {
+        lossAsLearner |= !votes();
+    }
+
+    /** The disk is empty, or an older copy. */
+    public void lostState() {
+        damaged();
+        monitors.forEach(each -> each.invariants().replications().forEach(epoch -> epoch.stateLost(number)));
+    }
+
+    public void rolledBack() {
+        if (votes()) {
+            hosted().forEach(ReplicaMonitor::rolledBack);
+        }
+    }
+
+    public boolean undetectedRollback() {
+        return monitors.stream().anyMatch(ReplicaMonitor::undetectedRollback);
+    }
+
+    /** Whether its files of epoch 0 differ from those of the others. */
+    public boolean missedEdit() {
+        return !files.first(world.first()).equals(world.first());
+    }
+
+    /** Whether the others refuse it for its files, or its state is damaged or still in repair. */
+    public boolean differs() {
+        return (missedEdit() && world.decisions.newest().epoch() == 0) || hasDamagedState();
+    }
+
+    public boolean hasDamagedState() {
+        return monitors.stream()
+                .map(each -> each.damage)
+                .anyMatch(each -> each.pending() || each.present() != 0 || each.outvoted());
+    }
+
+    /** Whether its transport lets {@code other} connect. */
+    boolean admits(int other) {
+        return epochs != null && epochs.admits(other);
+    }
+
+    /** Whether all its groups have entered {@code epoch} and, after a change, executed a committed entry of it. */
+    public boolean runsIn(long epoch) {
+        return epoch == 0 || (up() && epochs != null && epochs.settledEpoch() == epoch);
+    }
+
+    /** For reports. */
+    public String describe(int group) {
+        return "knows epoch " + files.history().epoch() + ", " + monitor(group).describe();
+    }
+
+    /** A handshake has brought these certificates. */
+    void learn(EpochUpdate update) {
+        ReplicaHost running = host;
+        if (running != null) {
+            world.time.after(1_000, incarnation, Activity.CONNECT, () -> running.learn(update));
+        }
+    }
+
+    /** The factory for all groups in {@code configuration}. Their monitors see every start and every step. */
+    ProtocolFactory observe(Configuration configuration) {
+        ProtocolFactory factory = Configurations.protocol(world.plan, configuration);
+        return new ProtocolFactory.Forwarding(factory) {
+            @Override
+            public Protocol start(ProtocolStart start) {
+                return monitor(start.context().group()).observe(start, factory.start(start));
+            }
+        };
+    }
+
+    public boolean follows() {
+        return up() && (monitor.role() == Role.FOLLOWER || monitor.role() == Role.BACKUP);
+    }
+
+    /**
+     * Whether the disk has recorded the end of the last recovery. A replica is recovered before its disk records it,
+     * and slow disks take their time: a restart in between would need another recovery.
+     */
+    public boolean recoveryIsDurable() {
+        return hosted().allMatch(each ->
+                each.recoveredAt() == ReplicaMonitor.NEVER || disk.markedSince(each.group(), each.recoveredAt()));
+    }
+
+    /** Prepares the disk, as {@code init} does once for a cluster. */
+    public void format() {
+        Incarnation formatting = new Incarnation(number, 0, name());
+        try (OpenDisk open = disk.open(formatting)) {
+            for (GroupDefinition group : world.first().groups()) {
+                RecordLog.format(
+                        open,
+                        new GroupContext(world.context.cluster(), group.id(), 0),
+                        world.first().membership(),
+                        number);
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+        formatting.end();
+    }
+
+    /** Starts a new incarnation unless one is running. */
+    public void start() {
+        if (incarnation.alive() || destroyed) {
+            return;
+        }
+        host = null;
+        epochs = null;
+        Incarnation next = new Incarnation(number, incarnation.number() + 1, name());
+        incarnation = next;
+        mayFail = byzantine || disk.faults().failNextSync;
+        world.time.after(0, next, Activity.CONTROL, () -> boot(next));
+    }
+
+    /** Starts again after a random time between the two; harmless if it runs by then. */
+    public void restartLater(long soonest, long latest) {
+        world.time.after(world.restartDelay(soonest, latest), null, Activity.CONTROL, () -> {
+            disk.faults().full = false;
+            start();
+        });
+    }
+
+    private void boot(Incarnation next) {
+        try {
+            OpenDisk open = disk.open(next);
+            SimulatedEpochHost parts = new SimulatedEpochHost(world, this, lasting(next, open));
+            epochs = parts;
+            host = ReplicaHost.start(parts.newest(), parts);
+            open.opened();
+            ifStoreIsNewer = null;
+        } catch (IOException | StartRefused e) {
+            if (mayFail) {
+                restartLater(100_000_000, 2_000_000_000);
+            } else if (lacksCheckpoint(e) && ifStoreIsNewer != null) {
+                world.time.after(0, null, Activity.CONTROL, ifStoreIsNewer);
+            } else if (!disk.isCorrupt() && !disk.faults().full && !refusesUpgrade(e)) {
+                world.invariants.checks.violated("node-starts", name() + " refuses to start: " + e.getMessage());
+            }
+            if (world.tracer.on()) {
+                world.tracer.line(number, "refused", String.valueOf(e.getMessage()));
+            }
+            next.end();
+            monitors.forEach(ReplicaMonitor::ended);
+        }
+    }
+
+    /** The disk is an older copy. A durable store is not on it, and may have deleted the checkpoints that it names. */
+    public void olderThanItsStore(Runnable ifRefused) {
+        ifStoreIsNewer = ifRefused;
+    }
+
+    private static boolean lacksCheckpoint(Exception refusal) {
+        return String.valueOf(refusal.getMessage()).contains("the durable store lacks the checkpoint");
+    }
+
+    private boolean refusesUpgrade(Exception e) {
+        return world.upgrading()
+                && e instanceof StartRefused refused
+                && refused.code() == ErrorCode.WRONG_CONFIGURATION;
+    }
+
+    private SimulatedEpochHost.Lasting lasting(Incarnation next, OpenDisk open) {
+        return new SimulatedEpochHost.Lasting(
+                open,
+                world.network.transport(number, next),
+                new SimulatedRuntime(world.time, next, clock, world.random.split()),
+                byzantine ? world.plan.signatures.verifier() : new CountingVerifier(),
+                new Facts(next));
+    }
+
+    /** One message must not cost more signature checks than the longest correct one, or it keeps others waiting. */
+    private final class CountingVerifier implements Verifier {
+        private final Verifier verifier = world.plan.signatures.verifier();
+        private long event;
+        private int checks;
+
+        @Override
+        public boolean verify(Bytes publicKey, Bytes message, Bytes signature) {
+            if (world.decisions.isClient(publicKey)) {
+                return verifier.verify(publicKey, message, signature); // the limit of a batch bounds these
+            }
+            checks = world.time.events() == event ? checks + 1 : 1;
+            event = world.time.events();
+            if (checks == MAX_CHECKS) {
+                world.invariants.checks.violated(
+                        "few-signatures-per-message", name() + " checks " + checks + " signatures at once");
+            }
+            return verifier.verify(publicKey, message, signature);
+        }
+    }
+
+    /** The simulator is about to cause a failure that this incarnation will report. */
+    public void expectFailure() {
+        mayFail = true;
+    }
+
+    /** SIGKILL. */
+    public void crash() {
+        if (incarnation.alive()) {
+            end(false);
+            disk.processDied();
+            world.network.processDied(number);
+        }
+    }
+
+    /** The machine loses its power, whether or not a process runs on it. */
+    public void cutPower() {
+        end(true);
+        disk.powerCut();
+        world.network.powerLost(number);
+    }
+
+    /** The machine of a removed member is gone for good. */
+    void destroy(boolean power) {
+        world.tracer.line(number, "destroyed", "");
+        destroyed = true;
+        if (power) {
+            cutPower();
+        } else {
+            crash();
+        }
+    }
+
+    private void end(boolean power) {
+        if (world.tracer.on()) {
+            world.tracer.line(number, power ? "powercut" : "crash", "role=" + role() + " term=" + monitor.term());
+        }
+        if (up() && !byzantine && !destroyed) {
+            monitors.stream()
+                    .map(ReplicaMonitor::handoverStep)
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .forEach(step -> world.tally.countInHandovers(FaultCounts.crashIn(step, power), 1));
+        }
+        incarnation.end();
+        monitors.forEach(ReplicaMonitor::ended);
+    }
+
+    private final class Facts implements HostSetup.NodeFacts {
+        private final Incarnation of;
+
+        Facts(Incarnation of) {
+            this.of = of;
+        }
+
+        @Override
+        public double cpuSeconds() {
+            return 0;
+        }
+
+        @Override
+        public boolean tls() {
+            return true;
+        }
+
+        @Override
+        public boolean sync() {
+            return world.plan.sync;
+        }
+
+        @Override
+        public void refused(int member, String why) {
+            if (!byzantine) {
+                world.byzantine.count(member, ByzantineCounts.REFUSED);
+            }
+        }
+
+        @Override
+        public void failed(String reason) {
+            if (!of.alive()) {
+                return;
+            }
+            if (!mayFail) {
+                world.invariants.checks.violated("node-stays-up", name() + " stopped itself: " + reason);
+            }
+            // The program exits at once; an operator or a supervisor restarts it.
+            world.time.after(0, of, Activity.CONTROL, SimulatedNode.this::crash);
+            restartLater(100_000_000, 2_000_000_000);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.concordat.simulation.internal.faults;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.simulation.internal.clients.GuestClient;
+import io.concordat.simulation.internal.clients.SimulatedAdministrator;
+import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.Machines;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Decides when administrators change the cluster, and how. Two may act at once, and each may be killed. */
+public final class ChangeFaults {
+    private static final long MILLI = FaultContext.MILLI;
+    private static final long[] PACES = {200, 700, 2_000};
+    private static final double[] CRASH_CHANCES = {0, 0.3, 0.8};
+    private static final Duration LAST_TIMEOUT = Duration.ofSeconds(10);
+
+    private final FaultContext context;
+    private final SimulatedCluster cluster;
+    private final RandomSource random;
+    private final RandomSource schedule;
+    private final List<SimulatedAdministrator> administrators = new ArrayList<>();
+    private final GuestClient guest;
+    private final HandoverCrashes crashes;
+    private final HarmfulSettings harmful;
+    private final long pace;
+    private final double crashChance;
+    private boolean begun;
+
+    ChangeFaults(FaultContext context) {
+        this.context = context;
+        this.cluster = context.cluster;
+        this.random = context.random;
+        this.schedule = random.split();
+        this.guest = new GuestClient(cluster);
+        this.crashes = new HandoverCrashes(context);
+        this.harmful = new HarmfulSettings(cluster);
+        this.pace = PACES[random.below(PACES.length)] * MILLI;
+        this.crashChance = CRASH_CHANCES[random.below(CRASH_CHANCES.length)];
+        int count = random.chance(0.3) ? Machines.ADMINISTRATORS : 1;
+        for (int i = 0; i < count; i++) {
+            administrators.add(new SimulatedAdministrator(cluster, i));
+        }
+    }
+
+    /** Whether a change was asked for. */
+    boolean begun() {
+        return begun;
+    }
+
+    /** Whether no change is under way. */
+    boolean idle() {
+        return administrators.stream().allMatch(SimulatedAdministrator::idle);
+    }
+
+    void begin() {
+        cluster.time.after(schedule.between(pace / 5, pace * 2), null, Activity.FAULT, () -> {
+            if (!context.over()) {
+                context.next(schedule.split(), this::askAny);
+                begin();
+            }
+        });
+    }
+
+    private void askAny() {
+        if (cluster.upgrading()) {
+            return;
+        }
+        administrators.stream().filter(SimulatedAdministrator::idle).forEach(this::ask);
+    }
+
+    private void ask(SimulatedAdministrator administrator) {
+        begun = true;
+        List<ChangeKind> kinds = cluster.changes.kinds();
+        ChangeKind kind = kinds.get(random.below(kinds.size()));
+        context.asks(kind);
+        crashes.aimAtNext(crashChance);
+        Duration timeout = Duration.ofMillis(random.between(1_000, 6_000)).plusNanos(50 * cluster.plan.delayNanos);
+        CompletableFuture<?> unused;
+        if (cluster.nodes.stream().anyMatch(SimulatedNode::hasDamagedState)) {
+            // With other voters, those with the right state might be no quorum.
+            unused = administrator.renew(timeout);
+        } else if (kind == ChangeKind.ROTATE_KEY) {
+            List<ClusterMember> members = cluster.epochs.newest().roster().members();
+            unused = administrator.rotateKey(
+                    members.get(random.below(members.size())).node(), timeout);
+        } else if (kind == ChangeKind.CHANGE_SETTING && random.chance(0.15)) {
+            unused = administrator.renew(timeout);
+        } else if (kind == ChangeKind.CHANGE_SETTING && harmful.possible() && random.chance(0.3)) {
+            unused = administrator.change(harmful.choose(random), timeout);
+        } else {
+            NextConfigurations choices = new NextConfigurations(cluster, random.split());
+            // Each round of the change asks again, and must get the same answer.
+            TreeMap<Long, Configuration> chosen = new TreeMap<>();
+            unused = administrator.change(
+                    next -> chosen.computeIfAbsent(
+                            next.epoch(), epoch -> cluster.epochs.proposed(choices.changed(next, kind))),
+                    timeout);
+        }
+        if (random.chance(0.1)) {
+            context.later(0, 60, administrator::kill);
+        }
+    }
+
+    /** A change that was sent may still take effect. */
+    void end() {
+        administrators.forEach(SimulatedAdministrator::kill);
+        guest.stop();
+    }
+
+    /** Asks for a new epoch with the same configuration, until that has succeeded. */
+    CompletableFuture<?> last() {
+        Duration timeout = LAST_TIMEOUT.plusNanos(2 * cluster.turnNanos());
+        return administrators.get(0).renew(timeout).exceptionallyCompose(failure -> {
+            CompletableFuture<Configuration> again = new CompletableFuture<>();
+            cluster.time.after(100 * MILLI, null, Activity.CONTROL, () -> {
+                CompletableFuture<?> unused = last().thenRun(() -> again.complete(null));
+            });
+            return again;
+        });
+    }
+
+    String lastFailure() {
+        return administrators.get(0).lastFailure();
+    }
+}

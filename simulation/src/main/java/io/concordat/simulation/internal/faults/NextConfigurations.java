@@ -1,0 +1,202 @@
+package io.concordat.simulation.internal.faults;
+
+import io.concordat.change.ClusterMember;
+import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Roster;
+import io.concordat.change.internal.Revisions;
+import io.concordat.config.Limits;
+import io.concordat.config.Membership.Quorum;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.simulation.internal.clients.GuestClient;
+import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.Machines;
+import io.concordat.simulation.internal.plan.SeededSettings;
+import io.concordat.simulation.internal.world.Configurations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the simulated administrator asks for. If a change needs another one first, such as a learner to promote, it
+ * gets that one. Every configuration tolerates its Byzantine voters.
+ */
+final class NextConfigurations {
+    private static final int MOST_VOTERS = 5;
+    private static final int MOST_LEARNERS = 2;
+    private static final int LEAST_PBFT_VOTERS = 4;
+
+    private static final List<Map.Entry<String, List<String>>> SETTINGS = List.of(
+            Map.entry("snapshot.every-commands", List.of(SeededSettings.SNAPSHOT_EVERY)),
+            Map.entry("snapshot.trailing-log", List.of(SeededSettings.TRAILING_LOG)),
+            Map.entry("pbft.checkpoint-interval", List.of(SeededSettings.CHECKPOINTS)),
+            Map.entry("raft.election-timeout", List.of("500ms", "600ms", "800ms")),
+            Map.entry("raft.lease", List.of("true", "false")));
+
+    private final SimulatedCluster cluster;
+    private final RandomSource random;
+
+    NextConfigurations(SimulatedCluster cluster, RandomSource random) {
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    /** {@code present} has the number of the next epoch already. Keys are not rotated here: the node draws them. */
+    Configuration changed(Configuration present, ChangeKind kind) {
+        Configuration pair = kind == ChangeKind.CHANGE_CLIENT ? null : pairWithDamagedLearner(present);
+        if (pair != null) {
+            return pair;
+        }
+        return switch (kind) {
+            case CHANGE_SETTING, ROTATE_KEY -> setting(present);
+            case CHANGE_CLIENT -> client(present);
+            case ADD_LEARNER -> learners(present).size() < MOST_LEARNERS ? learner(present) : removal(present);
+            case PROMOTE -> promotion(present);
+            case REMOVE_MEMBER -> removal(present);
+            case REPLACE_MEMBER -> replacement(present);
+            case SWITCH_PROTOCOL -> otherProtocol(present);
+            case NEW_VERSION -> version(present).withRevision(Revisions.NEWEST);
+            case ADD_GROUP -> group(present);
+        };
+    }
+
+    private Configuration setting(Configuration present) {
+        Map.Entry<String, List<String>> setting = any(SETTINGS);
+        boolean given = cluster.plan.settings.values().keySet().stream()
+                .anyMatch(key -> key.equals(setting.getKey()) || key.equals("raft.max-clock-drift"));
+        if (given || random.chance(0.3)) {
+            Limits limits = random.chance(0.5) ? cluster.limits : SeededSettings.other(cluster.limits, cluster.plan);
+            Limits smaller = limits.with(
+                    Map.of("batchBytes", random.chance(0.5) ? Math.max(limits.batchBytes() / 2, 8 << 10) : 8 << 10));
+            return present.withSettings(Configurations.with(present.settings(), random.chance(0.5) ? limits : smaller));
+        }
+        return present.withSetting(setting.getKey(), any(setting.getValue()))
+                .withSetting("raft.max-clock-drift", Long.toString(SeededSettings.MAX_DRIFT_PPM));
+    }
+
+    /** The guest loses its key, gets a new one, or both. */
+    private Configuration client(Configuration present) {
+        List<EnrolledClient> clients = new ArrayList<>(present.clients());
+        boolean revoked = clients.removeIf(client -> client.name().equals(GuestClient.NAME));
+        if (!revoked || random.chance(0.5)) {
+            clients.add(new EnrolledClient(
+                    GuestClient.NAME, GuestClient.key(cluster, present.epoch()).publicKey(), false));
+        }
+        return present.withClients(clients);
+    }
+
+    private Configuration learner(Configuration present) {
+        int node = present.lastNode() + 1;
+        if (node > cluster.machines.nodes()) {
+            return setting(present);
+        }
+        ClusterMember member = new ClusterMember(node, cluster.plan.signatures.keyOf(node), false, "", 0, 0, "");
+        return present.withMember(member);
+    }
+
+    private Configuration promotion(Configuration present) {
+        if (present.roster().voters().size() >= Math.max(MOST_VOTERS, cluster.plan.nodes + 1)) {
+            return removal(present);
+        }
+        return promoted(present, UnaryOperator.identity());
+    }
+
+    private Configuration replacement(Configuration present) {
+        int leaving = voterToRemove(present);
+        return promoted(present, next -> next.withoutMember(leaving));
+    }
+
+    /** A learner that has lost its state becomes one of two voters, where no recovery could end that loss. */
+    private @Nullable Configuration pairWithDamagedLearner(Configuration present) {
+        ClusterMember learner = learners(present).stream()
+                .filter(member -> cluster.find(member.node())
+                        .filter(SimulatedNode::learnerWithLoss)
+                        .isPresent())
+                .findFirst()
+                .orElse(null);
+        if (learner == null || !cluster.changes.kinds().contains(ChangeKind.REPLACE_MEMBER) || !random.chance(0.6)) {
+            return null;
+        }
+        Configuration next = present.withMember(learner.asVoter(true));
+        ClusterMember staying = any(present.roster().voters());
+        for (ClusterMember voter : present.roster().voters()) {
+            next = voter.equals(staying) ? next : next.withoutMember(voter.node());
+        }
+        return tolerable(next.roster()) ? next : null;
+    }
+
+    private Configuration promoted(Configuration present, UnaryOperator<Configuration> further) {
+        List<ClusterMember> learners = learners(present);
+        if (learners.isEmpty()) {
+            return learner(present);
+        }
+        Configuration next = further.apply(present.withMember(any(learners).asVoter(true)));
+        return tolerable(next.roster()) ? next : setting(present);
+    }
+
+    private Configuration removal(Configuration present) {
+        List<ClusterMember> learners = learners(present);
+        if (!learners.isEmpty() && (learners.size() >= MOST_LEARNERS || random.chance(0.2))) {
+            return present.withoutMember(any(learners).node());
+        }
+        if (present.roster().voters().size() > 2) {
+            Configuration next = present.withoutMember(voterToRemove(present));
+            if (tolerable(next.roster())) {
+                return next;
+            }
+        }
+        return promoted(present, UnaryOperator.identity());
+    }
+
+    /** Often the oldest one, so that some runs lose all their first members. */
+    private int voterToRemove(Configuration present) {
+        List<ClusterMember> voters = present.roster().voters();
+        return (random.chance(0.5) ? voters.get(0) : any(voters)).node();
+    }
+
+    private Configuration otherProtocol(Configuration present) {
+        Configuration next = present.withProtocol(present.roster().byzantine() ? "raft" : "pbft");
+        return tolerable(next.roster()) ? next : promoted(present, UnaryOperator.identity());
+    }
+
+    private Configuration version(Configuration present) {
+        GroupDefinition group = any(present.groups());
+        int build = Configurations.build(group) + 1;
+        return build < Configurations.BUILDS
+                ? present.withGroup(Configurations.group(group.id(), build, group.since()))
+                : setting(present);
+    }
+
+    private Configuration group(Configuration present) {
+        int id = present.groups().size();
+        return id < Machines.GROUPS
+                ? present.withGroup(Configurations.group(id, 0, present.epoch()))
+                : setting(present);
+    }
+
+    private boolean tolerable(Roster roster) {
+        int voters = roster.voters().size();
+        int byzantine = cluster.plan.byzantineNodes;
+        // Two voters survive no state loss that is noticed only after READY.
+        if (voters <= 2
+                && cluster.nodes.stream().anyMatch(node -> node.disk.isCorrupt() || node.undetectedRollback())) {
+            return false;
+        }
+        return !roster.byzantine() || (voters >= LEAST_PBFT_VOTERS && byzantine <= Quorum.byzantineFaults(voters));
+    }
+
+    private static List<ClusterMember> learners(Configuration present) {
+        return present.roster().members().stream()
+                .filter(member -> !member.voter())
+                .toList();
+    }
+
+    private <T> T any(List<T> list) {
+        return list.get(random.below(list.size()));
+    }
+}

@@ -1,0 +1,75 @@
+package io.concordat.simulation.internal.machines;
+
+import io.concordat.api.Changes.Change;
+import io.concordat.api.Codec;
+import io.concordat.api.TypedGroup;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.simulation.Workload.Check;
+import io.concordat.simulation.Workload.Model;
+
+/** Decodes requests and replies for a {@link Check}. */
+public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implements Model {
+    @Override
+    public Bytes reply(long position, Bytes command, Bytes replied) {
+        check.reply(request(command), decoded(command, replied));
+        return replied;
+    }
+
+    @Override
+    public Bytes answer(long position, Bytes query, Bytes answered) {
+        check.answer(request(query), decoded(query, answered));
+        return answered;
+    }
+
+    @Override
+    public Bytes replyAt(long position, Bytes command, Bytes replied, long clusterNanos) {
+        check.replyAt(request(command), decoded(command, replied), clusterNanos);
+        return replied;
+    }
+
+    @Override
+    public Bytes answerAt(long position, Bytes query, Bytes answered, long clusterNanos) {
+        check.answerAt(request(query), decoded(query, answered), clusterNanos);
+        return answered;
+    }
+
+    @Override
+    public void timerRan(long clusterNanos) {
+        check.timerRan(clusterNanos);
+    }
+
+    @Override
+    public String describeRequest(Bytes bytes) {
+        try {
+            return String.valueOf(request(bytes));
+        } catch (AssertionError | RuntimeException unreadable) {
+            return Model.super.describeRequest(bytes);
+        }
+    }
+
+    @Override
+    public String describe(Bytes command, Bytes reply) {
+        try {
+            return request(command) + " -> " + decoded(command, reply);
+        } catch (AssertionError | RuntimeException unreadable) {
+            return Model.super.describe(command, reply);
+        }
+    }
+
+    private Q request(Bytes bytes) {
+        try {
+            return codec.requests().decode(bytes);
+        } catch (MalformedException e) {
+            throw new AssertionError("the codec cannot read its own request: " + e.getMessage(), e);
+        }
+    }
+
+    private R decoded(Bytes request, Bytes reply) {
+        try {
+            return TypedGroup.reply(new Change(request, reply), codec);
+        } catch (MalformedException e) {
+            throw new AssertionError("the codec cannot read the reply: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,382 @@
+package io.concordat.simulation.internal.monitor;
+
+import io.concordat.api.Command;
+import io.concordat.api.DurableStore;
+import io.concordat.api.Expiry;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.api.StateMachine.Frozen;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.services.Services;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.invariants.Invariants;
+import io.concordat.simulation.internal.machines.IntendedFailure;
+import io.concordat.simulation.internal.machines.RegisterMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine under test, between the replica and the invariants. A command has an id in front, which is
+ * removed here. A reply gets its position in the committed order in front, and an answer the index that the query
+ * saw: so clients can compare what they receive with what was executed.
+ */
+public final class ObservedMachine implements StateMachine {
+    private static final int ID_LENGTH = 8;
+    private static final Bytes MACHINE = Bytes.utf8("m");
+    private static final Bytes COUNTERS = Bytes.utf8("c");
+    /** What a state has seen last. Only the state itself can tell that, after a handover or a snapshot. */
+    private static final Bytes LAST_COMMAND = Bytes.utf8("last command");
+
+    private static final Bytes LAST_TIME = Bytes.utf8("last time");
+    private static final Bytes SERVICES = Bytes.utf8("s");
+    /** Of a command that no correct client has sent. */
+    private static final long HOSTILE = -1;
+
+    private final Supplier<StateMachine> source;
+    private final ReplicaMonitor monitor;
+    private final Invariants invariants;
+    private final int node;
+    private CallReports reports;
+    private StateMachine machine;
+    private final @Nullable Services services;
+    private final int build;
+    private final long epoch;
+    private @Nullable KeyedState counters;
+    private Bytes lastCommand = Bytes.EMPTY;
+
+    /**
+     * @param build above 0 it has other services or, without services, counts its calls in the state
+     * @param epoch whose entries it may execute
+     */
+    public ObservedMachine(
+            Supplier<StateMachine> source, @Nullable Services services, int build, long epoch, ReplicaMonitor monitor) {
+        this.services = services;
+        this.source = source;
+        this.build = build;
+        this.epoch = epoch;
+        this.machine = source.get();
+        this.monitor = monitor;
+        this.invariants = monitor.invariants();
+        this.node = monitor.node();
+        this.reports = new CallReports(invariants);
+    }
+
+    @Override
+    public void open(KeyedState state) {
+        reports = Objects.requireNonNullElseGet(monitor.unfinishedBatch, () -> new CallReports(invariants));
+        monitor.unfinishedBatch = null;
+        machine = invariants.machine.watch(node, source.get(), epoch > 0);
+        machine.open(state.scoped(MACHINE));
+        counters = state.scoped(COUNTERS);
+        if (services != null) {
+            services.open(state.scoped(SERVICES));
+        }
+    }
+
+    @Override
+    public @Nullable DurableStore durableStore() {
+        return machine.durableStore();
+    }
+
+    @Override
+    public String version() {
+        return machine.version() + (services == null ? "" : ", " + services.version()) + ", build " + build;
+    }
+
+    private long stored(Bytes key, long absent) {
+        return key.equals(LAST_COMMAND) ? StateDamage.undamaged(raw(key, absent)) : raw(key, absent);
+    }
+
+    private long raw(Bytes key, long absent) {
+        Bytes value = Objects.requireNonNull(counters, "opened").get(key);
+        return value == null ? absent : RegisterMachine.unsigned(value);
+    }
+
+    /** That value also carries the damage that the simulator inflicts. */
+    private void storeLast(CommandPosition position) {
+        if (epoch == 0) {
+            invariants.states.executesInFirstEpoch(node, position.index(), build);
+        }
+        store(LAST_COMMAND, monitor.damage.stored(raw(LAST_COMMAND, 0), position.order()));
+    }
+
+    private void store(Bytes key, long value) {
+        Objects.requireNonNull(counters, "opened")
+                .put(key, new ByteWriter(8).u64(value).toBytes());
+    }
+
+    /** Begins each call that may write. */
+    private void enter(long clusterNanos) {
+        reports.lastCallStands();
+        if (reports.begins()) {
+            invariants.execution.opened(node, CommandPosition.indexOf(stored(LAST_COMMAND, 0)));
+            invariants.clients.opened(node, stored(LAST_TIME, -1));
+        }
+        store(LAST_TIME, clusterNanos);
+        invariants.execution.clusterTime(node, clusterNanos);
+        monitor.calls(epoch, clusterNanos);
+    }
+
+    /** Two replicas that execute one call under different versions have different states from then on. */
+    private void count(String call) {
+        if (services == null) {
+            // Also in build 0: a full state would refuse every command that adds this key.
+            Bytes key = Bytes.utf8(call);
+            store(key, stored(key, 0) + build);
+        }
+    }
+
+    @Override
+    public Bytes apply(Command command) {
+        long index = command.index();
+        long id = id(command.bytes());
+        Bytes inner = withoutId(command.bytes());
+        enter(command.clusterNanos());
+        CommandPosition position = reports.executes(command);
+        lastCommand = command.bytes();
+        monitor.executes(epoch, index, command.clientKey());
+        invariants.execution.follows(node, stored(LAST_COMMAND, 0), position);
+        storeLast(position);
+        invariants.execution.sessionCommand(node, command.session(), command.number(), index);
+        invariants.clients.executes(command.session(), command.clusterNanos());
+        if (services != null && forService(command.bytes())) {
+            if (monitor.hostile(command.clientKey())) {
+                invariants.rates.hostileClientUsesServices();
+            }
+            Bytes reply = services.apply(new InnerCommand(command, command.bytes()));
+            invariants.execution.result(node, position, command.bytes(), command.clusterNanos(), reply);
+            return reply;
+        }
+        if (!monitor.hostile(command.clientKey())) {
+            reports.effect(() -> invariants.clients.ran(id, position));
+        }
+        count("apply");
+        Bytes reply;
+        try {
+            reply = machine.apply(new InnerCommand(command, inner));
+        } catch (IntendedFailure e) {
+            invariants.execution.result(node, position, inner, command.clusterNanos(), Bytes.utf8("failed"));
+            throw e;
+        }
+        invariants.execution.result(node, position, inner, command.clusterNanos(), reply);
+        invariants.clients.batchTime(index, command.clusterNanos());
+        reports.effect(() -> monitor.executed(position, id, inner, reply));
+        return new ByteWriter(12 + reply.length())
+                .u64(index)
+                .u32(position.offset())
+                .raw(reply)
+                .toBytes();
+    }
+
+    /** Such a command begins with the length of a name. An id begins with a zero. */
+    private static boolean forService(Bytes command) {
+        return !command.isEmpty() && command.get(0) != 0;
+    }
+
+    private static long id(Bytes command) {
+        try {
+            return new ByteReader(command).u64();
+        } catch (MalformedException e) {
+            return HOSTILE;
+        }
+    }
+
+    private static Bytes withoutId(Bytes command) {
+        return command.length() < ID_LENGTH ? Bytes.EMPTY : command.slice(ID_LENGTH, command.length() - ID_LENGTH);
+    }
+
+    @Override
+    public boolean onlyAdds(Bytes command) {
+        return machine.onlyAdds(withoutId(command));
+    }
+
+    /** The engine asks only when it undoes the command. */
+    @Override
+    public boolean keyedOnly(Bytes command) {
+        reports.lastCallIsUndone();
+        return forMachine(command) && machine.keyedOnly(withoutId(command));
+    }
+
+    @Override
+    public boolean rolledBack() {
+        reports.lastCallIsUndone();
+        boolean staysInUse =
+                (services == null || forMachine(lastCommand)) ? machine.rolledBack() : services.rolledBack();
+        monitor.unfinishedBatch = staysInUse ? null : reports;
+        return staysInUse;
+    }
+
+    /** A query has no id in front. */
+    @Override
+    public boolean isFast(Bytes request) {
+        return invariants.clients.isQuery(request)
+                ? machine.isFast(request)
+                : forMachine(request) && machine.isFast(withoutId(request));
+    }
+
+    private boolean forMachine(Bytes command) {
+        return services == null || !forService(command);
+    }
+
+    @Override
+    public void settled(long settledIndex, long clusterNanos) {
+        reports.lastCallStands();
+        machine.settled(settledIndex, clusterNanos);
+    }
+
+    @Override
+    public SortedMap<String, Long> metrics() {
+        monitor.damage.holds(raw(LAST_COMMAND, 0));
+        return machine.metrics();
+    }
+
+    @Override
+    public Bytes query(Query query) {
+        invariants.clients.batchTime(query.index(), query.clusterNanos());
+        monitor.damage.answers(raw(LAST_COMMAND, 0));
+        Bytes answer = machine.query(query);
+        return new ByteWriter(8 + answer.length())
+                .u64(query.index())
+                .raw(answer)
+                .toBytes();
+    }
+
+    @Override
+    public void expire(Expiry due) {
+        enter(due.clusterNanos());
+        invariants.execution.expires(node, due.clusterNanos(), nextDeadline());
+        count("expire");
+        if (services != null && services.nextDeadline() < machine.nextDeadline()) {
+            services.expire(new InnerExpiry(due));
+            return;
+        }
+        machine.expire(new InnerExpiry(due));
+        reports.expired(due.clusterNanos());
+    }
+
+    @Override
+    public long nextDeadline() {
+        return Math.min(machine.nextDeadline(), services == null ? Long.MAX_VALUE : services.nextDeadline());
+    }
+
+    @Override
+    public void sessionEnded(Bytes session, Expiry at) {
+        enter(at.clusterNanos());
+        invariants.clients.ended(node, session);
+        count("sessionEnded");
+        machine.sessionEnded(session, new InnerExpiry(at));
+        if (services != null) {
+            services.sessionEnded(session, new InnerExpiry(at));
+        }
+    }
+
+    @Override
+    public void restored(long floor) {
+        machine.restored(floor);
+        if (services != null) {
+            services.restored(floor);
+        }
+    }
+
+    @Override
+    public void restoredBefore(long floor, String earlierVersion) {
+        machine.restoredBefore(floor, earlierVersion);
+        if (services != null) {
+            services.restoredBefore(floor, earlierVersion);
+        }
+    }
+
+    @Override
+    public @Nullable Frozen freeze() {
+        return machine.freeze();
+    }
+
+    @Override
+    public void restore(InputStream from) throws IOException {
+        machine.restore(from);
+    }
+
+    private class InnerExpiry implements Expiry {
+        private final Expiry outer;
+
+        InnerExpiry(Expiry outer) {
+            this.outer = outer;
+        }
+
+        @Override
+        public long clusterNanos() {
+            return outer.clusterNanos();
+        }
+
+        @Override
+        public void publishChange(Bytes command, Bytes reply) {
+            outer.publishChange(command, reply);
+        }
+
+        @Override
+        public long sessionDeadline(Bytes session) {
+            return outer.sessionDeadline(session);
+        }
+
+        @Override
+        public int revision() {
+            return outer.revision();
+        }
+
+        @Override
+        public void emit(Bytes session, Bytes event) {
+            long clusterNanos = clusterNanos();
+            reports.effect(() -> invariants.clients.emitted(node, session, event, clusterNanos));
+            outer.emit(session, event);
+        }
+    }
+
+    private final class InnerCommand extends InnerExpiry implements Command {
+        private final Command outer;
+        private final Bytes bytes;
+
+        InnerCommand(Command outer, Bytes bytes) {
+            super(outer);
+            this.outer = outer;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public Bytes bytes() {
+            return bytes;
+        }
+
+        @Override
+        public Bytes session() {
+            return outer.session();
+        }
+
+        @Override
+        public long number() {
+            return outer.number();
+        }
+
+        @Override
+        public Bytes clientKey() {
+            return outer.clientKey();
+        }
+
+        @Override
+        public boolean maySpeakFor(Bytes other) {
+            return outer.maySpeakFor(other);
+        }
+
+        @Override
+        public long index() {
+            return outer.index();
+        }
+    }
+}

@@ -1,0 +1,599 @@
+package io.concordat.simulation.internal.monitor;
+
+import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
+import io.concordat.batch.LogEntry;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.Handover;
+import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.LogStart;
+import io.concordat.protocol.LogWrite;
+import io.concordat.protocol.LogWrite.HardState;
+import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.LogWrite.RecordKind;
+import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.Message.Relevance;
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.Protocol.Effects;
+import io.concordat.protocol.Protocol.Role;
+import io.concordat.protocol.ProtocolStart;
+import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.simulation.internal.invariants.DiskImage;
+import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.invariants.Invariants;
+import io.concordat.simulation.internal.invariants.ReplicationInvariants;
+import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.world.ByzantineAssignment;
+import io.concordat.simulation.internal.world.ByzantineCounts;
+import io.concordat.simulation.internal.world.SimulatedWorld;
+import io.concordat.simulation.internal.world.Tracer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows one replica of one group over all its incarnations and epochs: its synced disk, its log and its role. It
+ * passes every step to the invariants.
+ */
+public final class ReplicaMonitor implements DiskImage.Listener {
+    /** After this time the result of a recovery is on disk, unless the disk is stalled. */
+    public static final long SETTLING_NANOS = 500_000_000;
+
+    public static final long NEVER = Long.MIN_VALUE / 2;
+
+    public final StateDamage damage;
+    public final SentMessages messages;
+
+    /** From the moment when a state machine gives up after an undone call, until its successor is opened. */
+    @Nullable
+    CallReports unfinishedBatch;
+
+    private final int node;
+    private final int group;
+    private final SimulatedWorld world;
+    private final Invariants invariants;
+    private final Tracer tracer;
+    private final ByzantineAssignment byzantine;
+    private final DiskImage image;
+    private final EntryTable log = new EntryTable();
+    // PBFT: the votes of all incarnations, and the decisions that this one has written. Only looked up.
+    private final Set<Vote> votes = new HashSet<>();
+    private final Map<Long, Hash> decisions = new HashMap<>();
+
+    private final TreeMap<Long, ObservedEpoch> epochs = new TreeMap<>();
+
+    private @Nullable Protocol protocol;
+    /** Of the protocol that runs, or that ran last. */
+    private long epoch;
+
+    private @Nullable HandoverStep step;
+    private Role role = Role.FOLLOWER;
+    private long term;
+    private int leader;
+    private int maxBatch;
+    private boolean recovering;
+    private boolean undetectedRollback;
+    private long rollbackEpoch;
+    private long recoveredAt = NEVER;
+
+    public ReplicaMonitor(int node, int group, SimulatedWorld world) {
+        this.node = node;
+        this.group = group;
+        this.world = world;
+        this.invariants = world.invariantsFor(node, group);
+        this.tracer = world.tracer;
+        this.byzantine = world.byzantine;
+        this.image = new DiskImage(group, this);
+        this.damage = new StateDamage(node, invariants.states);
+        this.messages = new SentMessages(world, this);
+    }
+
+    public int group() {
+        return group;
+    }
+
+    ObservedEpoch epoch(long number) {
+        return epochs.computeIfAbsent(number, n -> ObservedEpoch.of(world, invariants, group, n));
+    }
+
+    private ReplicationInvariants replication() {
+        return epoch(epoch).replication();
+    }
+
+    /** Empty unless the replica runs the protocol of that epoch. */
+    public Optional<ReplicationInvariants> replicationOf(long number) {
+        return protocol != null && epoch == number ? Optional.of(replication()) : Optional.empty();
+    }
+
+    /** Whether it runs a protocol; a learner does not. */
+    public boolean running() {
+        return protocol != null;
+    }
+
+    /** Null between handovers. */
+    public @Nullable HandoverStep handoverStep() {
+        return step;
+    }
+
+    private void reach(HandoverStep next) {
+        if (step != next && correct()) {
+            step = next;
+            trace("step", next.word());
+            world.reached(node, next);
+        }
+    }
+
+    /** Its signature of the handover is leaving. */
+    void signed() {
+        reach(HandoverStep.COLLECTING);
+    }
+
+    void trace(String what, String detail) {
+        tracer.line(node, what, group == SimulatedWorld.GROUP ? detail : "group=" + group + " " + detail);
+    }
+
+    int node() {
+        return node;
+    }
+
+    public Invariants invariants() {
+        return invariants;
+    }
+
+    boolean hostile(Bytes clientKey) {
+        return byzantine.hostile(clientKey);
+    }
+
+    public DiskImage image() {
+        return image;
+    }
+
+    public Role role() {
+        return role;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    public boolean leads() {
+        return protocol != null && role.leads();
+    }
+
+    private boolean correct() {
+        return !byzantine.contains(node);
+    }
+
+    /** Whether the replica runs in the newest epoch, has all its promises, and has had them for a while. */
+    public boolean intact() {
+        return protocol != null
+                && epoch == world.decisions.newest().epoch()
+                && !undetectedRollback
+                && !recovering
+                && tracer.now() - recoveredAt > SETTLING_NANOS;
+    }
+
+    /** When this incarnation last worked on a recovery, nanoseconds; {@link #NEVER} when it needed none. */
+    public long recoveredAt() {
+        return recoveredAt;
+    }
+
+    /** The disk was replaced by an older copy. Until the replica detects that, it lacks promises without recovery. */
+    public void rolledBack() {
+        undetectedRollback = true;
+        rollbackEpoch = world.decisions.newest().epoch();
+    }
+
+    public boolean undetectedRollback() {
+        return undetectedRollback;
+    }
+
+    /** For reports. */
+    public String describe() {
+        return protocol == null
+                ? "not started"
+                : "epoch " + epoch + ", " + (undetectedRollback ? "rolled back without detecting it, " : "")
+                        + protocol.status();
+    }
+
+    /** The process, or its epoch, has ended. */
+    public void ended() {
+        protocol = null;
+        damage.outvoted(false);
+        role = Role.FOLLOWER;
+        step = null;
+    }
+
+    /** The monitor sees every step of {@code running}, which has just started. */
+    public Protocol observe(ProtocolStart start, Protocol running) {
+        ObservedProtocol observed = new ObservedProtocol(running);
+        started(start, observed);
+        return observed;
+    }
+
+    private void started(ProtocolStart start, Protocol running) {
+        boolean stateLoss = start.recovery() instanceof Recovery.StateLoss;
+        protocol = running;
+        if (epoch != start.context().epoch()) {
+            epoch = start.context().epoch();
+            votes.clear();
+            leader = 0;
+        }
+        replication().starts(node);
+        role = running.status().role();
+        term = start.hardState().term();
+        if (!stateLoss) {
+            replication().hardStateFound(node, start.hardState());
+        }
+        log.copyFrom(image.entries());
+        decisions.clear();
+        recovering = !(start.recovery() instanceof Recovery.Intact)
+                || !running.status().recovery().isEmpty();
+        // The lost disk has promised nothing in a later epoch.
+        undetectedRollback &= !stateLoss && epoch <= rollbackEpoch;
+        recoveredAt = NEVER;
+        invariants.execution.startedFrom(node, start.executed());
+        replication().startedFrom(node, start.executed());
+        maxBatch = Batch.maxSize(start.limits());
+        if (tracer.on()) {
+            trace(
+                    "start",
+                    start.recovery() + " epoch=" + epoch + " hardState=" + start.hardState() + " tail="
+                            + start.tail().index());
+        }
+    }
+
+    private void stepped(Protocol running, Event event, List<Effect> effects) {
+        checkVotes(effects);
+        boolean ledBefore = role.leads();
+        boolean elected = false;
+        for (int i = 0; i < effects.size(); i++) {
+            if (effects.get(i) instanceof Effect.RoleChanged change) {
+                roleChanged(change, event);
+                elected = role.leads();
+            }
+        }
+        for (int i = 0; i < effects.size(); i++) {
+            Effect effect = effects.get(i);
+            if (effect instanceof Effect.Write write) {
+                writes(write.write(), ledBefore && role.leads());
+            } else if (effect instanceof Effect.Apply apply) {
+                applies(apply.entries());
+            } else if (effect instanceof Effect.SwapState swap) {
+                invariants.execution.startedFrom(node, swap.mark().index());
+            } else if (effect instanceof Effect.ReportByzantine evidence) {
+                keepsEvidence(evidence);
+            } else if (effect instanceof Effect.Dropped dropped && correct()) {
+                byzantine.count(dropped.member(), ByzantineCounts.REFUSED);
+            }
+        }
+        boolean rollbackDetected = event instanceof Event.RollbackSuspected;
+        if (rollbackDetected && byzantine.any()) {
+            // Only Byzantine replicas lose state in such a run, and their own violations have no effect.
+            invariants.checks.violated(
+                    "no-false-state-loss", "node " + node + " takes its intact disk for an old copy");
+        }
+        if (role == Role.RECOVERY || rollbackDetected) {
+            undetectedRollback = false;
+        }
+        if (recovering || rollbackDetected) {
+            recovering = !running.status().recovery().isEmpty();
+            recoveredAt = tracer.now();
+        }
+        if (elected) {
+            replication().leads(node, term);
+            if (replication().logsPrecedeCommitment()) {
+                replication().elected(node, term, log);
+            }
+        }
+    }
+
+    /** A new vote is compared with the log before its step. It may leave later, when the slot is decided otherwise. */
+    private void checkVotes(List<Effect> effects) {
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Send send && send.message() instanceof Vote vote && votes.add(vote)) {
+                Hash decided =
+                        decisions.getOrDefault(vote.index(), image.digestOf(RecordKind.CERTIFICATE, vote.index()));
+                replication().votes(node, vote.index(), vote.statement().digest(), decided);
+            }
+        }
+    }
+
+    private void roleChanged(Effect.RoleChanged change, Event event) {
+        if (role == Role.FOLLOWER && change.role() == Role.CANDIDATE) {
+            invariants.states.campaigns(node, damage.outvoted());
+        }
+        role = change.role();
+        if (change.term() > term && correct()) {
+            replication().viewReached(change.term());
+            byzantine.count(leader, ByzantineCounts.DEPOSED);
+        }
+        leader = change.leader();
+        term = change.term();
+        if (tracer.on()) {
+            trace("role", role + " term=" + term + " leader=" + leader + " on " + event);
+        }
+    }
+
+    private void keepsEvidence(Effect.ReportByzantine evidence) {
+        if (!byzantine.contains(evidence.member())) {
+            replication().evidence(node, evidence.member(), evidence.reason());
+        } else if (correct()) {
+            byzantine.count(evidence.member(), ByzantineCounts.CONTRADICTION);
+        }
+    }
+
+    private void writes(LogWrite write, boolean leading) {
+        LogStart start = start(write);
+        // A PBFT log holds decided entries only. No replica may remove them, primary or not, except for a snapshot.
+        boolean leads = replication().logsPrecedeCommitment() ? leading : start == null;
+        if (start != null) {
+            replication().logStarts(node, start, write, leads, invariants.execution.applied(node));
+        }
+        for (RecordOp op : write.ops()) {
+            if (op instanceof RecordOp.Put put) {
+                RecordKind kind = put.key().kind();
+                if (kind == RecordKind.CERTIFICATE) {
+                    decisions.put(put.key().index(), put.hash());
+                }
+                if ((kind == RecordKind.BATCH || kind == RecordKind.BODY)
+                        && correct()
+                        && !isVoid(put.key().index())) {
+                    invariants.execution.stored(put.key().index(), leader != 0 && !byzantine.contains(leader));
+                }
+            }
+            if (op instanceof RecordOp.Delete delete && delete.kind() == RecordKind.BATCH) {
+                boolean prefix = start != null
+                        && delete.toExclusive() <= start.boundary().index() + 1;
+                if (!prefix) {
+                    replication().removed(node, leads, delete.from(), log.lastIndex());
+                }
+                log.remove(delete.from(), delete.toExclusive());
+            } else if (op instanceof RecordOp.Put put && put.key().kind() == RecordKind.BATCH) {
+                long index = put.key().index();
+                replication().removed(node, leads, index, log.lastIndex());
+                log.put(index, put.term(), put.hash());
+                replication().appended(node, index, put.term(), put.hash());
+            } else if (start != null) {
+                LogTail boundary = start.boundary();
+                log.startAfter(boundary.index(), boundary.term(), boundary.hash());
+            }
+        }
+        if (tracer.on()) {
+            trace(
+                    "write",
+                    "io=" + write.ioSeq() + " ops=" + write.ops().size() + " hardState=" + write.hardState() + " tail="
+                            + write.tail());
+        }
+    }
+
+    private static @Nullable LogStart start(LogWrite write) {
+        for (RecordOp op : write.ops()) {
+            if (op instanceof RecordOp.Put put && put.key().kind() == RecordKind.SNAPSHOT_MARK) {
+                try {
+                    return LogStart.decode(put.term(), put.hash(), put.payload());
+                } catch (MalformedException e) {
+                    throw new IllegalStateException("a mark that cannot be read back", e);
+                }
+            }
+        }
+        return null;
+    }
+
+    private void applies(List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
+            long index = entry.index();
+            replication().committed(node, index, entry.term(), entry.hash());
+            if (correct() && world.decisions.committed(group, epoch, entry)) {
+                invariants.execution.epochEnded(index);
+            }
+            if (isVoid(index)) {
+                trace("void", describe(entry));
+                continue;
+            }
+            if (correct()) {
+                byzantine.executed();
+                invariants.execution.fits(entry.batch(), maxBatch);
+                // A client may repeat its own request at will: that costs no more than a new one.
+                List<Bundle> ofCorrectClients = entry.batch().bundles().stream()
+                        .filter(bundle -> !byzantine.hostile(bundle.clientKey()))
+                        .toList();
+                ofCorrectClients.forEach(bundle -> invariants.execution.proposed(index, bundle));
+                invariants.clients.agreed(entry.batch().proposedNanos(), ofCorrectClients);
+                invariants.execution.paced(index, entry.batch().proposedNanos());
+            }
+            entry.batch()
+                    .bundles()
+                    .forEach(bundle -> invariants.execution.signed(
+                            node,
+                            index,
+                            bundle,
+                            bundle.isChange()
+                                    ? epoch(epoch).changers()
+                                    : epoch(epoch).clients()));
+            if (replication().logsPrecedeCommitment()) {
+                replication().executed(node, index, entry.hash());
+                invariants.execution.durable(node, index, entry.hash(), image.hashAt(index));
+            }
+            invariants.execution.executes(node, index);
+            if (tracer.on()) {
+                trace("apply", describe(entry));
+            }
+            if (index == world.decisions.lastIndex(group, epoch)) {
+                reach(HandoverStep.SIGNING);
+            } else if (index > world.decisions.boundary(group, epoch).index() + 1) {
+                step = null;
+            }
+        }
+    }
+
+    private boolean isVoid(long index) {
+        return index > world.decisions.lastIndex(group, epoch);
+    }
+
+    /** The machine that was made for {@code ofEpoch} is called. */
+    void calls(long ofEpoch, long clusterNanos) {
+        if (correct()) {
+            world.decisions.calls(node, group, ofEpoch, clusterNanos);
+        }
+    }
+
+    void executes(long ofEpoch, long index, Bytes clientKey) {
+        if (correct()) {
+            world.decisions.executes(node, group, ofEpoch, index, clientKey);
+        }
+    }
+
+    private static String describe(LogEntry entry) {
+        StringBuilder text = new StringBuilder(entry.index() + " term=" + entry.term() + " time="
+                + entry.batch().proposedNanos());
+        entry.batch().bundles().forEach(bundle -> text.append(' ').append(bundle));
+        return text.toString();
+    }
+
+    void executed(CommandPosition position, long id, Bytes command, Bytes reply) {
+        invariants.clients.replied(position, command, reply);
+        if (tracer.on()) {
+            trace("execute", position + " id=" + id + " " + command + " -> " + reply);
+        }
+    }
+
+    @Override
+    public void hardState(HardState next) {
+        epoch(image.epoch()).replication().hardStateSynced(node, next);
+    }
+
+    @Override
+    public void entry(long index, long entryTerm, Hash hash) {
+        ReplicationInvariants replication = epoch(image.epoch()).replication();
+        replication.appended(node, index, entryTerm, hash);
+        replication.synced(node, index, entryTerm, hash);
+    }
+
+    @Override
+    public void switching() {
+        ended();
+        reach(HandoverStep.SWITCHING);
+    }
+
+    @Override
+    public void entered(long next) {
+        if (step == HandoverStep.SWITCHING) {
+            step = null;
+            if (world.decisions.configuration(next).roster().voter(node).isPresent()) {
+                reach(HandoverStep.SETTLING);
+            }
+        }
+    }
+
+    @Override
+    public void certificate(Handover handover) {
+        if (correct()) {
+            world.decisions.certified(node, handover);
+        }
+    }
+
+    @Override
+    public void unreadable(String why) {
+        invariants.checks.violated("records-readable", "node " + node + " has synced an unreadable record: " + why);
+    }
+
+    private final class ObservedProtocol implements Protocol {
+        private final Protocol inner;
+
+        private ObservedProtocol(Protocol inner) {
+            this.inner = inner;
+        }
+
+        @Override
+        public void step(long now, Event event, Effects out) {
+            inner.step(now, event, out);
+            stepped(inner, event, out.list());
+        }
+
+        @Override
+        public Protocol.Status status() {
+            return inner.status();
+        }
+
+        @Override
+        public boolean proposable() {
+            return inner.proposable();
+        }
+
+        @Override
+        public int servingLeader() {
+            return inner.servingLeader();
+        }
+
+        @Override
+        public long catchUpIndex() {
+            return inner.catchUpIndex();
+        }
+
+        @Override
+        public long idleNanos() {
+            return inner.idleNanos();
+        }
+
+        @Override
+        public void busyGroups(int groups) {
+            inner.busyGroups(groups);
+        }
+
+        @Override
+        public List<Long> quiescentState() {
+            return inner.quiescentState();
+        }
+
+        @Override
+        public void heardFrom(int node, long nanos) {
+            inner.heardFrom(node, nanos);
+        }
+
+        @Override
+        public void sleptUntil(long nanos) {
+            inner.sleptUntil(nanos);
+        }
+
+        @Override
+        public void avoidLeading(boolean avoids) {
+            // In other runs the machine under test may be the cause, which another invariant names more precisely.
+            if (avoids && (byzantine.any() || world.changes.any())) {
+                invariants.states.outvoted(node);
+            }
+            damage.outvoted(avoids);
+            inner.avoidLeading(avoids);
+        }
+
+        @Override
+        public long disprovedIndex() {
+            return inner.disprovedIndex();
+        }
+
+        @Override
+        public void keepLogAfter(long index) {
+            inner.keepLogAfter(index);
+        }
+
+        @Override
+        public Relevance relevance() {
+            return inner.relevance();
+        }
+
+        @Override
+        public long proposableTime(long now) {
+            return inner.proposableTime(now);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.concordat.simulation.internal.monitor;
+
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.invariants.StateInvariants;
+
+/**
+ * The damage in the state of one replica. It is a number in unused bits of a stored value. No result depends on it,
+ * so all invariants on execution stay in force, and only the comparison of states can find it.
+ */
+public final class StateDamage {
+    private static final int SHIFT = 48;
+
+    private final int node;
+    private final StateInvariants invariants;
+    private long pending;
+    private long present;
+    private boolean outvoted;
+
+    /** The damage for which the replica was outvoted. */
+    private long found;
+
+    StateDamage(int node, StateInvariants invariants) {
+        this.node = node;
+        this.invariants = invariants;
+    }
+
+    static long undamaged(long stored) {
+        return stored & ((1L << SHIFT) - 1);
+    }
+
+    /** The next command leaves {@code damage} in the state. */
+    public void inflict(long damage) {
+        pending = damage;
+    }
+
+    /** What to store for the command at {@code order}, in place of {@code before}. */
+    long stored(long before, long order) {
+        holds(before);
+        if (pending != 0) {
+            invariants.damaged(CommandPosition.indexOf(order));
+            present = pending;
+            pending = 0;
+        }
+        return order | (present << SHIFT);
+    }
+
+    /** The state has this value. */
+    void holds(long stored) {
+        present = stored >>> SHIFT;
+    }
+
+    /** 0 for none. */
+    public long present() {
+        return present;
+    }
+
+    public boolean pending() {
+        return pending != 0;
+    }
+
+    /** The engine has told the protocol whether the replica is outvoted. */
+    void outvoted(boolean now) {
+        found = now && !outvoted ? present : found;
+        outvoted = now;
+    }
+
+    public boolean outvoted() {
+        return outvoted;
+    }
+
+    /** The machine answers a query from a state with this value. */
+    void answers(long stored) {
+        holds(stored);
+        invariants.answers(node, outvoted && present != 0 && present == found);
+    }
+}

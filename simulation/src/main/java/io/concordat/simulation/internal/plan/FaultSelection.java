@@ -1,0 +1,60 @@
+package io.concordat.simulation.internal.plan;
+
+import io.concordat.simulation.FaultKind;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A list of faults as the command line writes it.
+ *
+ * @param named whether the list names changes, so that every seed has some. {@code all} leaves some seeds in epoch 0
+ */
+public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boolean named) {
+    private static final String CHANGES = "changes";
+
+    /** Throws {@link IllegalArgumentException} for an unknown name. */
+    public static FaultSelection parse(String text) {
+        Set<FaultKind> faults = EnumSet.noneOf(FaultKind.class);
+        Set<ChangeKind> named = EnumSet.noneOf(ChangeKind.class);
+        List<String> words = text.equals("none")
+                ? List.of()
+                : Arrays.stream(text.split(",", -1)).map(String::strip).toList();
+        for (String word : words) {
+            List<FaultKind> someFaults = FaultKind.ALL.stream()
+                    .filter(kind -> word.equals("all") || word.equals(kind.word()))
+                    .toList();
+            List<ChangeKind> someChanges = Arrays.stream(ChangeKind.values())
+                    .filter(kind -> word.equals(CHANGES) || word.equals(kind.word()))
+                    .toList();
+            if (someFaults.isEmpty() && someChanges.isEmpty()) {
+                throw new IllegalArgumentException("no fault is called '" + word + "'; there are " + names());
+            }
+            faults.addAll(someFaults);
+            named.addAll(someChanges);
+        }
+        boolean implied = named.isEmpty() && words.contains("all");
+        return new FaultSelection(inOrder(faults), implied ? EnumSet.allOf(ChangeKind.class) : named, !named.isEmpty());
+    }
+
+    private static String names() {
+        return Stream.of(
+                        FaultKind.ALL.stream().map(FaultKind::word),
+                        Stream.of(CHANGES),
+                        Arrays.stream(ChangeKind.values()).map(ChangeKind::word))
+                .flatMap(words -> words)
+                .collect(Collectors.joining(", "));
+    }
+
+    /** In the order of the enum, so that a set of kinds always draws the same faults. */
+    public static Set<FaultKind> inOrder(Collection<FaultKind> kinds) {
+        EnumSet<FaultKind> copy = EnumSet.noneOf(FaultKind.class);
+        copy.addAll(kinds);
+        return Collections.unmodifiableSet(copy);
+    }
+}

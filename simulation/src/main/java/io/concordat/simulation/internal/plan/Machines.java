@@ -1,0 +1,50 @@
+package io.concordat.simulation.internal.plan;
+
+/**
+ * The numbers of the machines of one seed: nodes first, then clients. A machine signs with the key of its number.
+ *
+ * @param nodes the highest number that a node can get
+ * @param others the machines that are no nodes
+ */
+public record Machines(int nodes, int clients, int others) {
+    public static final int GROUPS = 3;
+    public static final int ADMINISTRATORS = 2;
+
+    private static final int SPARE_NODES = 12;
+    private static final long KEY_GENERATION = 1_000_000;
+
+    public static Machines of(SimulationPlan plan, boolean changing) {
+        return changing
+                ? new Machines(plan.nodes + SPARE_NODES, plan.clients, plan.clients + GROUPS + 1 + ADMINISTRATORS)
+                : new Machines(plan.nodes, plan.clients, plan.clients + (plan.hostileClient ? 1 : 0));
+    }
+
+    /** The number of a further key of {@code machine}; generation 0 is its first. */
+    public static long key(int machine, int generation) {
+        return machine + generation * KEY_GENERATION;
+    }
+
+    /** Of group 0; {@code number} counts from 0. */
+    public int client(int number) {
+        return nodes + 1 + number;
+    }
+
+    /** It is hostile, or colludes with Byzantine replicas. */
+    public int hostile() {
+        return client(clients);
+    }
+
+    /** Each group but group 0 has one client. */
+    public int clientOfGroup(int group) {
+        return hostile() + group;
+    }
+
+    /** Its keys are enrolled and revoked. */
+    public int guest() {
+        return hostile() + GROUPS;
+    }
+
+    public int administrator(int number) {
+        return guest() + 1 + number;
+    }
+}

@@ -1,0 +1,44 @@
+package io.concordat.simulation.internal.plan;
+
+import io.concordat.change.internal.Revisions;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.HostRuntime.SeededRandom;
+import java.util.List;
+
+/**
+ * What a seed chooses about changes of its cluster.
+ *
+ * @param kinds empty if the cluster stays in epoch 0
+ * @param groups in epoch 0
+ * @param idleGroups whether the groups beside group 0 have no load during the faults
+ * @param revision of the engine in epoch 0; below the newest only where an administrator may upgrade
+ */
+public record SeededChanges(List<ChangeKind> kinds, int groups, boolean idleGroups, int revision) {
+    /** A random source of its own, so that a seed without changes is the same run whether or not they are allowed. */
+    private static final long OWN_SEED = 0x6368616E676573L;
+
+    private static final int FEW_KINDS = 4;
+
+    public static SeededChanges draw(SimulationPlan plan, long seed) {
+        RandomSource random = new SeededRandom(seed ^ OWN_SEED);
+        List<ChangeKind> allowed = plan.possibleChanges();
+        if (allowed.isEmpty() || (random.chance(0.25) && !plan.changesInEverySeed)) {
+            return new SeededChanges(List.of(), 1, false, Revisions.NEWEST);
+        }
+        double share = allowed.size() < FEW_KINDS ? 1 : random.between(20, 100) / 100.0;
+        List<ChangeKind> kinds =
+                allowed.stream().filter(kind -> random.chance(share)).toList();
+        kinds = kinds.isEmpty() ? allowed : kinds;
+        return new SeededChanges(
+                kinds,
+                plan.oneElectionTurn ? Machines.GROUPS : random.chance(0.4) ? 2 : 1,
+                random.chance(0.4),
+                kinds.contains(ChangeKind.NEW_VERSION) && random.chance(0.5)
+                        ? Revisions.OLDEST + random.below(Revisions.NEWEST - Revisions.OLDEST)
+                        : Revisions.NEWEST);
+    }
+
+    public boolean any() {
+        return !kinds.isEmpty();
+    }
+}

@@ -1,0 +1,92 @@
+package io.concordat.simulation.internal.plan;
+
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.runtime.HostRuntime.RandomSource;
+import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.FaultKind;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The settings that a seed chooses, so that options which only some runs use meet all faults. The plan has
+ * priority.
+ */
+public final class SeededSettings {
+    /** The most that simulated clocks drift. */
+    public static final long MAX_DRIFT_PPM = 50_000;
+
+    /** Too often and too little log for a real cluster: 20 seconds must contain many compactions and transfers. */
+    public static final String[] SNAPSHOT_EVERY = {"5", "20", "60", "200", "1000000"};
+
+    public static final String[] TRAILING_LOG = {"1", "2KiB", "64KiB", "256MiB"};
+    private static final String[] TRANSFER_RATES = {"128KiB", "1MiB", "64MiB"};
+    public static final String[] CHECKPOINTS = {"8", "16", "64"};
+    /** A random source of its own, so that limits change nothing else in a seed. */
+    private static final long LIMITS_SEED = 0x7469676874L;
+
+    /** A change must fit into a bundle. */
+    private static final int CHANGE_BYTES = 4 << 10;
+
+    private static final int FEW_SESSIONS_EACH = 2;
+    private static final Map<String, Integer> TIGHT = Map.of(
+            "clientFrameBytes", 64 << 10,
+            "bundleBytes", 2 << 10,
+            "bundleCommands", 30,
+            "batchBytes", 8 << 10,
+            "pendingBytes", 24 << 10,
+            "sessionPendingBytes", 6 << 10,
+            "pendingReads", 60,
+            "receivingBytes", 16 << 10);
+
+    private SeededSettings() {}
+
+    public static Settings draw(Settings plan, RandomSource snapshots, RandomSource leases) {
+        TreeMap<String, String> values = new TreeMap<>();
+        values.put("snapshot.every-commands", SNAPSHOT_EVERY[snapshots.below(SNAPSHOT_EVERY.length)]);
+        values.put("snapshot.trailing-log", TRAILING_LOG[snapshots.below(TRAILING_LOG.length)]);
+        values.put("snapshot.transfer-rate", TRANSFER_RATES[snapshots.below(TRANSFER_RATES.length)]);
+        values.put("pbft.checkpoint-interval", CHECKPOINTS[snapshots.below(CHECKPOINTS.length)]);
+        values.putAll(plan.values());
+        if (leases.chance(0.4) && !values.containsKey("raft.lease")) {
+            values.put("raft.lease", "true");
+            values.put("raft.max-clock-drift", Long.toString(MAX_DRIFT_PPM));
+        }
+        return Settings.of(values);
+    }
+
+    /**
+     * Half of the seeds in which clients may flood the cluster get limits that a few hundred commands reach. So
+     * BUSY, dropped work and disconnected readers meet all other faults.
+     */
+    public static Limits limits(SimulationPlan plan, long seed, boolean changing) {
+        RandomSource random = new SeededRandom(seed ^ LIMITS_SEED);
+        boolean tight = plan.faults.contains(FaultKind.CLIENT_FLOOD) && random.chance(0.5);
+        Limits limits = tight ? Limits.DEFAULTS.with(TIGHT) : Limits.DEFAULTS;
+        if (tight && changing) {
+            limits = limits.with(Map.of("bundleBytes", CHANGE_BYTES));
+        }
+        // A group stores as many ended sessions as it may have open. With few, old requests meet the other defence.
+        return plan.byzantineNodes > 0 && seed % 2 != 0 ? withFewSessions(limits, plan) : limits;
+    }
+
+    /** Not in the seeds with few sessions: lock clients need more. */
+    public static boolean services(SimulationPlan plan, long seed) {
+        return plan.services && seed % 2 == 0;
+    }
+
+    /** Another number of sessions decides how many ended ones the state keeps. */
+    public static Limits other(Limits limits, SimulationPlan plan) {
+        // An adversary that has more sessions than a lower limit allows would rightly keep all others out.
+        return plan.byzantineNodes > 0 || plan.hostileClient
+                ? limits.with(Map.of("sessions", limits.sessions() + 1))
+                : withFewSessions(limits, plan);
+    }
+
+    /** Each client has its share, which an adversary cannot take. */
+    private static Limits withFewSessions(Limits limits, SimulationPlan plan) {
+        int all = FEW_SESSIONS_EACH * (plan.clients + 1);
+        return limits.with(
+                Map.of("sessions", all, "sessionsPerClient", plan.byzantineNodes > 0 ? FEW_SESSIONS_EACH : all));
+    }
+}

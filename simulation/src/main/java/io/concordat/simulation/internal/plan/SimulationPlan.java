@@ -1,0 +1,98 @@
+package io.concordat.simulation.internal.plan;
+
+import io.concordat.api.StateMachine;
+import io.concordat.config.Settings;
+import io.concordat.protocol.ProtocolFactory;
+import io.concordat.simulation.ByzantineBehaviour;
+import io.concordat.simulation.FaultKind;
+import io.concordat.simulation.Signatures;
+import io.concordat.simulation.Simulation;
+import io.concordat.simulation.Trace;
+import io.concordat.simulation.Workload;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link Simulation} has set. Only {@link #with} changes fields, in a copy. */
+public final class SimulationPlan implements Cloneable {
+    static final Workload REGISTERS = Workload.registers();
+
+    public final ProtocolFactory protocol;
+    public int nodes = 3;
+    public int clients = 3;
+    public long nanos = 20_000_000_000L;
+    public Set<FaultKind> faults = FaultKind.ALL;
+    public Set<ChangeKind> changes = Set.of();
+    public boolean changesInEverySeed;
+    /** By number; null for all. */
+    public @Nullable Set<Integer> onlyFaults;
+
+    /** Those that the general adversary attacks, by name; null for all. */
+    public @Nullable Set<String> onlyMessages;
+
+    public boolean services;
+    public Workload workload = REGISTERS;
+    /** Replaces the machine of the workload. */
+    public @Nullable Supplier<Supplier<StateMachine>> perMember;
+
+    public Settings settings = Settings.NONE;
+    public boolean sync = true;
+    public Trace trace = Trace.NONE;
+    public int byzantineNodes;
+    public boolean hostileClient;
+    public List<ByzantineBehaviour> behaviours = List.of();
+    public Signatures signatures = Signatures.HASHES;
+    public long delayNanos;
+    public long bytesPerSecond;
+    public long lateNanos;
+
+    /** Whether {@link SeededMix} chooses the following for each seed. */
+    public boolean varied;
+
+    /** What was chosen, for the trace. */
+    public String mix = "";
+
+    /** Beside the locks, in seeds with services. */
+    public boolean limiter;
+
+    public boolean invalidChanges;
+    public boolean lateRollbacks;
+
+    /** In seeds with changes, which then begin with three groups. */
+    public boolean oneElectionTurn;
+
+    public SimulationPlan(ProtocolFactory protocol) {
+        this.protocol = protocol;
+    }
+
+    /** Only Raft and PBFT hand over, and Raft would trust Byzantine members. */
+    public List<ChangeKind> possibleChanges() {
+        return changes.stream()
+                .filter(kind -> Set.of("raft", "pbft").contains(protocol.name()))
+                .filter(kind -> kind != ChangeKind.SWITCH_PROTOCOL || byzantineNodes == 0)
+                .sorted()
+                .toList();
+    }
+
+    public SimulationPlan with(Consumer<SimulationPlan> change) {
+        SimulationPlan copy;
+        try {
+            copy = (SimulationPlan) clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException(e);
+        }
+        change.accept(copy);
+        if (copy.nodes < 1 || copy.clients < 1 || copy.nanos <= 0) {
+            throw new IllegalArgumentException("a simulation has nodes, clients and time");
+        }
+        if (copy.byzantineNodes < 0 || copy.byzantineNodes >= copy.nodes) {
+            throw new IllegalArgumentException(copy.byzantineNodes + " Byzantine nodes among " + copy.nodes + " nodes");
+        }
+        if (copy.delayNanos < 0 || copy.bytesPerSecond < 0 || copy.lateNanos < 0) {
+            throw new IllegalArgumentException("latency, bandwidth and the delay of timers must not be negative");
+        }
+        return copy;
+    }
+}
