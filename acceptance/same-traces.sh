@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Two commits behave the same: 1,000 simulated seeds of each protocol under all faults have equal trace hashes, which cover
-# what ran when and how long every message was. For changes that only move, rename or merge code.
-#   BEFORE=COMMIT [AFTER=COMMIT] [TIME=3s] acceptance/same-traces.sh [SCALE]     (AFTER: what is checked out)
+# Two commits behave the same: 1,000 simulated seeds of each protocol under all faults and changes of the cluster have equal
+# trace hashes, which cover what ran when and how long every message was. For changes that only move, rename or merge code.
+#   BEFORE=COMMIT [AFTER=COMMIT] [TIME=4s] acceptance/same-traces.sh [SCALE]     (AFTER: what is checked out)
 . "$(dirname "$0")/lib.sh"
 # With it, both commits would run the same classes.
 unset CONCORDAT_CLASSPATH
@@ -9,7 +9,7 @@ BEFORE=$(git -C "$ROOT" rev-parse --short "${BEFORE:-HEAD~1}") || exit 2
 AFTER=$(git -C "$ROOT" rev-parse --short "${AFTER:-HEAD}") || exit 2
 SEEDS=$(scaled 1000 20)
 # Faults begin after half a second. In much shorter runs most seeds have none.
-TIME=${TIME:-3s}
+TIME=${TIME:-4s}
 
 # traces COMMIT PROTOCOL: "FAILURES HASH" of its seeds
 traces() {
@@ -18,7 +18,7 @@ traces() {
     mkdir "$sources" && git -C "$ROOT" archive "$1" | tar xf - -C "$sources" || return 1
   fi
   say "$1: $SEEDS seeds of $2"
-  "$sources/bin/concordat" sim --protocol "$2" --seeds "1..$SEEDS" --faults all --sim-time "$TIME" -o json > "$WORK/out" || return 1
+  "$sources/bin/concordat" sim --protocol "$2" --seeds "1..$SEEDS" --faults all,changes --sim-time "$TIME" -o json > "$WORK/out" || return 1
   [ -n "$(json traceHash < "$WORK/out")" ] || { say "$1 prints no traceHash"; return 1; }
   echo "$(json failures < "$WORK/out") $(json traceHash < "$WORK/out")"
 }

@@ -213,7 +213,7 @@ public final class RunningNode extends HostedNode {
     }
 
     @Override
-    public void followEpoch() {
+    protected void followEpoch() {
         synchronized (ports) {
             if (closed) {
                 return;

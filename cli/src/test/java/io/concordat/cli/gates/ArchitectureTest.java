@@ -100,6 +100,21 @@ class ArchitectureTest {
     }
 
     @Test
+    void internalPackagesUseOnlyWhatIsBelowThem() {
+        Exceptions exceptions = Exceptions.read("order");
+        assertThat(exceptions.beyond(PackageOrder.violations(ours, PackageOrder.TOP_DOWN)))
+                .isEmpty();
+        assertThat(exceptions.unused()).isEmpty();
+    }
+
+    @Test
+    void aPackageThatUsesOneAboveItIsCaught() {
+        assertThat(PackageOrder.violations(ours, Map.of("net", "frame peer")))
+                .anyMatch(found -> found.matches(".*PeerLink.* uses .*frame.OutboundQueue"))
+                .contains("io.concordat.net.internal.trust has no place in the order");
+    }
+
+    @Test
     void fewFilesDependOnEachOtherInACircle() {
         Exceptions exceptions = Exceptions.read("circle");
         List<String> circles = Circles.of(ours).stream()

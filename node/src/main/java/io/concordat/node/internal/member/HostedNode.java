@@ -48,7 +48,7 @@ public abstract class HostedNode implements Node {
     }
 
     /** Call it after an epoch was learned or entered. */
-    public void followEpoch() {
+    protected void followEpoch() {
         listeners.changed();
     }
 
