@@ -32,9 +32,9 @@ final class NextConfigurations {
     private static final int LEAST_PBFT_VOTERS = 4;
 
     private static final List<Map.Entry<String, List<String>>> SETTINGS = List.of(
-            Map.entry("snapshot.every-commands", List.of(SeededSettings.SNAPSHOT_EVERY)),
-            Map.entry("snapshot.trailing-log", List.of(SeededSettings.TRAILING_LOG)),
-            Map.entry("pbft.checkpoint-interval", List.of(SeededSettings.CHECKPOINTS)),
+            Map.entry("snapshot.every-commands", SeededSettings.SNAPSHOT_EVERY),
+            Map.entry("snapshot.trailing-log", SeededSettings.TRAILING_LOG),
+            Map.entry("pbft.checkpoint-interval", SeededSettings.CHECKPOINTS),
             Map.entry("raft.election-timeout", List.of("500ms", "600ms", "800ms")),
             Map.entry("raft.lease", List.of("true", "false")));
 

@@ -5,6 +5,7 @@ import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.FaultKind;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,11 +18,11 @@ public final class SeededSettings {
     public static final long MAX_DRIFT_PPM = 50_000;
 
     /** Too often and too little log for a real cluster: 20 seconds must contain many compactions and transfers. */
-    public static final String[] SNAPSHOT_EVERY = {"5", "20", "60", "200", "1000000"};
+    public static final List<String> SNAPSHOT_EVERY = List.of("5", "20", "60", "200", "1000000");
 
-    public static final String[] TRAILING_LOG = {"1", "2KiB", "64KiB", "256MiB"};
+    public static final List<String> TRAILING_LOG = List.of("1", "2KiB", "64KiB", "256MiB");
     private static final String[] TRANSFER_RATES = {"128KiB", "1MiB", "64MiB"};
-    public static final String[] CHECKPOINTS = {"8", "16", "64"};
+    public static final List<String> CHECKPOINTS = List.of("8", "16", "64");
     /** A random source of its own, so that limits change nothing else in a seed. */
     private static final long LIMITS_SEED = 0x7469676874L;
 
@@ -43,10 +44,10 @@ public final class SeededSettings {
 
     public static Settings draw(Settings plan, RandomSource snapshots, RandomSource leases) {
         TreeMap<String, String> values = new TreeMap<>();
-        values.put("snapshot.every-commands", SNAPSHOT_EVERY[snapshots.below(SNAPSHOT_EVERY.length)]);
-        values.put("snapshot.trailing-log", TRAILING_LOG[snapshots.below(TRAILING_LOG.length)]);
+        values.put("snapshot.every-commands", SNAPSHOT_EVERY.get(snapshots.below(SNAPSHOT_EVERY.size())));
+        values.put("snapshot.trailing-log", TRAILING_LOG.get(snapshots.below(TRAILING_LOG.size())));
         values.put("snapshot.transfer-rate", TRANSFER_RATES[snapshots.below(TRANSFER_RATES.length)]);
-        values.put("pbft.checkpoint-interval", CHECKPOINTS[snapshots.below(CHECKPOINTS.length)]);
+        values.put("pbft.checkpoint-interval", CHECKPOINTS.get(snapshots.below(CHECKPOINTS.size())));
         values.putAll(plan.values());
         if (leases.chance(0.4) && !values.containsKey("raft.lease")) {
             values.put("raft.lease", "true");
