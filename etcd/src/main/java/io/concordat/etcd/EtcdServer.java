@@ -121,8 +121,15 @@ public final class EtcdServer implements AutoCloseable {
 
         @Override
         public Limits limits() {
-            String bundle = Integer.toString(Limits.DEFAULTS.bundleBytes());
-            return Limits.DEFAULTS.with(Map.of("bundleBytes", (int) settings.bytes("limits.bundle-bytes", bundle)));
+            Limits usual = Limits.DEFAULTS;
+            return usual.with(Map.of(
+                    "bundleBytes", bytes("limits.bundle-bytes", usual.bundleBytes()),
+                    "receivingBytes", bytes("limits.receiving-bytes", usual.receivingBytes()),
+                    "outboundBytes", bytes("limits.outbound-bytes", usual.outboundBytes())));
+        }
+
+        private int bytes(String key, int usual) {
+            return (int) settings.bytes(key, Integer.toString(usual));
         }
     }
 }

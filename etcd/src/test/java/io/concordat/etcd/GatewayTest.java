@@ -81,7 +81,7 @@ class GatewayTest {
         assertThat(post("/v3/cluster/member/list", "{}"))
                 .contains("'clientURLs':['http://127.0.0.1:" + server.port() + "']");
         assertThat(post("/v3/auth/status", "")).isEqualTo("200 {@2,'authRevision':'1'}");
-        assertThat(post("/version", null)).isEqualTo("200 {'etcdserver':'3.5.21','etcdcluster':'3.5.0'}");
+        assertThat(post("/version", null)).isEqualTo("200 {'etcdserver':'3.5.33','etcdcluster':'3.5.0'}");
         assertThat(post("/health", null)).isEqualTo("200 {'health':'true'}");
         assertThat(post("/metrics", null)).contains("\netcd_server_has_leader 1\n");
     }
@@ -94,9 +94,11 @@ class GatewayTest {
                 "{'key':", "{'key':'!'}", "{key:'YQ=='}", "[]", "{'lease':'x'}", "{'a':" + "[".repeat(100_000))) {
             assertThat(post("/v3/kv/put", wrong)).startsWith("400").endsWith("'code':3}");
         }
-        for (int length : List.of(2_200_000, 4_000_000)) {
+        assertThat(post("/v3/kv/put", "{'key':'YQ==','value':'" + "A".repeat(2_200_000) + "'}"))
+                .startsWith("400 {'error':'etcdserver: request is too large'");
+        for (int length : List.of(3_000_000, 5_000_000)) {
             assertThat(post("/v3/kv/put", "{'key':'YQ==','value':'" + "A".repeat(length) + "'}"))
-                    .startsWith("400 {'error':'etcdserver: request is too large'");
+                    .startsWith("429 {'error':'grpc: received message larger than max");
         }
         assertThat(post("/v3/lease/revoke", "{'ID':1}")).startsWith("404").endsWith("'code':5}");
         assertThat(post("/v3/auth/authenticate", "{'name':'a'}"))

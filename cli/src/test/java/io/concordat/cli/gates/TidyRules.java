@@ -120,11 +120,20 @@ final class TidyRules {
         public Void visitMethod(MethodTree tree, Void nothing) {
             int parameters = tree.getParameters().size();
             // Tests have tables of arguments; what a record has is no list that a caller must keep in order by heart.
-            if (parameters > PARAMETERS && !name.contains("src/test/") && !isCompactConstructor(tree)) {
+            if (parameters > PARAMETERS
+                    && !name.contains("src/test/")
+                    && !isCompactConstructor(tree)
+                    && !overrides(tree)) {
                 found.add(name + ": method " + tree.getName() + " has " + parameters + " parameters, at most "
                         + PARAMETERS);
             }
             return super.visitMethod(tree, nothing);
+        }
+
+        /** Its parameters are counted where they are declared, unless a library dictates them. */
+        private static boolean overrides(MethodTree tree) {
+            return tree.getModifiers().getAnnotations().stream()
+                    .anyMatch(each -> each.getAnnotationType().toString().equals("Override"));
         }
 
         /** Its parameters are the components of the record, so they precede it in the source. */

@@ -2,6 +2,7 @@ package io.concordat.etcd.internal;
 
 import io.concordat.api.Group;
 import io.concordat.api.ServiceFront;
+import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
@@ -11,7 +12,10 @@ import io.concordat.etcd.internal.calls.AuthCalls;
 import io.concordat.etcd.internal.calls.Backend;
 import io.concordat.etcd.internal.calls.Calls;
 import io.concordat.etcd.internal.calls.StoreLink;
+import io.concordat.etcd.internal.port.Budget;
 import io.concordat.etcd.internal.port.EtcdPort;
+import io.concordat.etcd.internal.port.Pages;
+import io.concordat.etcd.internal.port.Resources;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.watch.WatchHub;
@@ -37,10 +41,14 @@ import org.slf4j.LoggerFactory;
 public final class RunningEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningEndpoint.class);
     private static final int SCAN_THREADS = 2;
+    private static final long SWEEP_MILLIS = 250;
+    /** Room for the largest request. */
+    private static final long LEAST_BUDGET_BYTES = 16 << 20;
 
     private final ScheduledThreadPoolExecutor timers = threads("etcd-link", 1);
     private final ScheduledThreadPoolExecutor watches = threads("etcd-watch", 1);
     private final ScheduledThreadPoolExecutor scans = threads("etcd-scan", SCAN_THREADS);
+    private final ScheduledThreadPoolExecutor encoders = threads("etcd-encode", SCAN_THREADS);
     private final ScheduledThreadPoolExecutor logins = threads("etcd-login", 1);
     private final AppliedViews views;
     private @Nullable EtcdPort port;
@@ -145,15 +153,26 @@ public final class RunningEndpoint implements AutoCloseable {
         StoreLink store = new StoreLink(backend, views, timers);
         WatchHub hub = new WatchHub(logging(watches), views::newest, store::header);
         views.onChange(hub::advanced);
-        port = new EtcdPort(
+        EtcdPort opened = new EtcdPort(
                 address,
                 tls,
                 Calls.of(backend, store, AuthCalls.of(store, backend.context(), logins), hub, logging(scans)),
-                store);
-        portNumber = port.port();
+                new Pages(store),
+                new Resources(new Budget(budgetBytes(backend.context())), logging(encoders), views::fillsAt));
+        port = opened;
+        portNumber = opened.port();
+        Runnable sweep = () -> opened.sweep(budgetBytes(backend.context()), views.written());
+        Future<?> unusedSweeps = timers.scheduleWithFixedDelay(
+                () -> logging(Runnable::run).execute(sweep), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         Future<?> unused =
                 timers.scheduleWithFixedDelay(hub::notifyIdle, progressNanos, progressNanos, TimeUnit.NANOSECONDS);
         store.start();
+    }
+
+    /** The node's heap is planned with this much for the requests and responses of clients. */
+    private static long budgetBytes(ServiceFront.Context context) {
+        Limits limits = context.limits();
+        return Math.max(LEAST_BUDGET_BYTES, (long) limits.receivingBytes() + limits.outboundBytes());
     }
 
     public int port() {
@@ -166,6 +185,6 @@ public final class RunningEndpoint implements AutoCloseable {
         if (port != null) {
             port.close();
         }
-        List.of(timers, watches, scans, logins).forEach(ExecutorService::shutdownNow);
+        List.of(timers, watches, scans, encoders, logins).forEach(ExecutorService::shutdownNow);
     }
 }

@@ -18,6 +18,9 @@ public final class AppliedViews {
     private volatile @Nullable StoreView newest;
     private volatile Runnable listener = () -> {};
 
+    private volatile long written;
+    private volatile long fillsAt;
+
     private record Waiter(long index, long deadline, Executor executor, CompletableFuture<StoreView> view) {}
 
     /** Called on the applying thread, so all further work is handed on. */
@@ -28,6 +31,11 @@ public final class AppliedViews {
             if (known != null && known.index() > view.index()) {
                 return;
             }
+            written += Math.max(
+                    0,
+                    view.figures().bytes()
+                            - (known == null ? 0 : known.figures().bytes()));
+            fillsAt = written + Math.max(0, view.figures().room());
             newest = view;
             while (!waiters.isEmpty() && waiters.element().index() <= view.index()) {
                 served.add(waiters.remove());
@@ -40,6 +48,19 @@ public final class AppliedViews {
     /** {@code next} runs on the applying thread after each view, in place of the last listener. */
     public void onChange(Runnable next) {
         listener = next;
+    }
+
+    /** By how many bytes the store has grown in all, without what was cleared. */
+    public long written() {
+        return written;
+    }
+
+    /**
+     * An old view keeps alive what the store has cleared since. The newest view and all later ones together fit the
+     * quota until {@link #written} reaches this number.
+     */
+    public long fillsAt() {
+        return fillsAt;
     }
 
     /** Throws before the first view. */

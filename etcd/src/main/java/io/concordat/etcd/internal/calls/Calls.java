@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.calls;
 
 import com.google.protobuf.Message;
+import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.envoy.RateLimitService;
 import io.concordat.etcd.internal.exchange.Call;
 import io.concordat.etcd.internal.exchange.Receiver;
@@ -43,7 +44,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,7 +54,6 @@ public final class Calls {
     private static final Empty EMPTY = Empty.getDefaultInstance();
 
     private final List<Call<?>> all = new ArrayList<>();
-    private final AtomicLong waitingBytes = new AtomicLong();
     private final StoreLink store;
     private final AuthCalls auth;
     private final WatchHub hub;
@@ -90,10 +89,14 @@ public final class Calls {
 
     private void addKeys() {
         String service = "etcdserverpb.KV/";
-        unary(service + "Range", "kv/range", RangeRequest.getDefaultInstance(), kv(KvCalls::range));
-        unary(service + "Put", "kv/put", PutRequest.getDefaultInstance(), kv(KvCalls::put));
-        unary(service + "DeleteRange", "kv/deleterange", DeleteRangeRequest.getDefaultInstance(), kv(KvCalls::delete));
-        unary(service + "Txn", "kv/txn", TxnRequest.getDefaultInstance(), kv(KvCalls::txn));
+        withKeys(service + "Range", "kv/range", RangeRequest.getDefaultInstance(), kv(KvCalls::range));
+        withKeys(service + "Put", "kv/put", PutRequest.getDefaultInstance(), kv(KvCalls::put));
+        withKeys(
+                service + "DeleteRange",
+                "kv/deleterange",
+                DeleteRangeRequest.getDefaultInstance(),
+                kv(KvCalls::delete));
+        withKeys(service + "Txn", "kv/txn", TxnRequest.getDefaultInstance(), kv(KvCalls::txn));
         unary(service + "Compact", "kv/compaction", CompactionRequest.getDefaultInstance(), kv(KvCalls::compact));
         stream(
                 "etcdserverpb.Watch/Watch",
@@ -107,12 +110,12 @@ public final class Calls {
         LeaseId id = LeaseId.getDefaultInstance();
         unary(service + "Grant", "lease/grant", LeaseGrantRequest.getDefaultInstance(), leases(LeaseCalls::grant));
         unary(service + "Revoke", "lease/revoke kv/lease/revoke", id, leases(LeaseCalls::revoke));
-        unary(
+        withKeys(
                 service + "TimeToLive",
                 "lease/timetolive kv/lease/timetolive",
                 LeaseTimeToLiveRequest.getDefaultInstance(),
                 leases(LeaseCalls::timeToLive));
-        unary(service + "Leases", "lease/leases kv/lease/leases", EMPTY, leases((leases, request) -> leases.list()));
+        withKeys(service + "Leases", "lease/leases kv/lease/leases", EMPTY, leases((leases, request) -> leases.list()));
         stream(
                 service + "KeepAlive",
                 "lease/keepalive",
@@ -139,7 +142,7 @@ public final class Calls {
                 "election/proclaim",
                 ProclaimRequest.getDefaultInstance(),
                 elections(ElectionCalls::proclaim));
-        unary(service + "Leader", "election/leader", leader, elections(ElectionCalls::leader));
+        withKeys(service + "Leader", "election/leader", leader, elections(ElectionCalls::leader));
         unary(
                 service + "Resign",
                 "election/resign",
@@ -268,29 +271,29 @@ public final class Calls {
     }
 
     /** Answers a request with the rights of {@code with}, which is a caller or holds one. */
-    private interface Handler<T, Q> {
-        CompletableFuture<? extends Message> answer(T with, Q request);
+    private interface Handler<T, Q, R> {
+        CompletableFuture<? extends R> answer(T with, Q request);
     }
 
-    private <Q> Handler<Caller, Q> kv(Handler<KvCalls, Q> call) {
+    private <Q, R> Handler<Caller, Q, R> kv(Handler<KvCalls, Q, R> call) {
         return (caller, request) -> call.answer(new KvCalls(caller, scans), request);
     }
 
-    private <Q> Handler<Caller, Q> leases(Handler<LeaseCalls, Q> call) {
+    private <Q, R> Handler<Caller, Q, R> leases(Handler<LeaseCalls, Q, R> call) {
         return (caller, request) -> call.answer(new LeaseCalls(caller, scans), request);
     }
 
-    private <Q> Handler<Caller, Q> elections(Handler<ElectionCalls, Q> call) {
+    private <Q, R> Handler<Caller, Q, R> elections(Handler<ElectionCalls, Q, R> call) {
         return (caller, request) ->
                 call.answer(new ElectionCalls(new KvCalls(caller, scans), new LeaseCalls(caller, scans), hub), request);
     }
 
-    private <Q> Handler<Caller, Q> change(BiFunction<AccountChange.Builder, Q, AccountChange.Builder> change) {
+    private <Q> Handler<Caller, Q, Message> change(BiFunction<AccountChange.Builder, Q, AccountChange.Builder> change) {
         return (caller, request) -> auth.change(caller, change.apply(AccountChange.newBuilder(), request));
     }
 
     /** For a call that reads no keys. */
-    private static <Q> Handler<Caller, Q> after(
+    private static <Q> Handler<Caller, Q, Message> after(
             Consumer<Permit> check, Function<Q, CompletableFuture<? extends Message>> call) {
         return (caller, request) -> caller.local(check).thenCompose(view -> call.apply(request));
     }
@@ -301,25 +304,36 @@ public final class Calls {
         unary(method, paths, request, (caller, one) -> handler.apply(one));
     }
 
-    private <Q extends Message> void unary(String method, String paths, Q request, Handler<Caller, Q> handler) {
-        all.add(new Call<>(method, split(paths), request, false, out -> {
-            Caller caller = auth.callerOf(out);
-            return new UnaryCall<Q>(
-                    out,
-                    one -> !out.needsLeader() || store.serves()
-                            ? handler.answer(caller, one)
-                            : whenServing(() -> handler.answer(caller, one)),
-                    waitingBytes);
-        }));
+    private <Q extends Message> void unary(
+            String method, String paths, Q request, Handler<Caller, Q, Message> handler) {
+        add(method, paths, request, out -> new UnaryCall<Q, Message>(out, bound(handler, out), out::send));
+    }
+
+    /** For a call whose response may hold any number of keys and values. */
+    private <Q extends Message> void withKeys(
+            String method, String paths, Q request, Handler<Caller, Q, Answer> handler) {
+        add(method, paths, request, out -> new UnaryCall<Q, Answer>(out, bound(handler, out), out::send));
+    }
+
+    private <Q extends Message> void add(
+            String method, String paths, Q request, Function<Responder, Receiver<Q>> call) {
+        all.add(new Call<>(method, split(paths), request, false, call));
+    }
+
+    private <Q, R> Function<Q, CompletableFuture<? extends R>> bound(Handler<Caller, Q, R> handler, Responder out) {
+        Caller caller = auth.callerOf(out);
+        return request -> !out.needsLeader() || store.serves()
+                ? handler.answer(caller, request)
+                : this.<R>whenServing(() -> handler.answer(caller, request));
     }
 
     /** Unlike {@code thenCompose} it passes a cancellation on, which ends the wait for a lock. */
-    private CompletableFuture<Message> whenServing(Supplier<CompletableFuture<? extends Message>> call) {
-        CompletableFuture<Message> response = new CompletableFuture<>();
-        CompletableFuture<Message> delayed = store.availability.whenServing().thenCompose(serving -> {
-            CompletableFuture<? extends Message> running = call.get();
+    private <R> CompletableFuture<R> whenServing(Supplier<CompletableFuture<? extends R>> call) {
+        CompletableFuture<R> response = new CompletableFuture<>();
+        CompletableFuture<R> delayed = store.availability.whenServing().thenCompose(serving -> {
+            CompletableFuture<? extends R> running = call.get();
             Stages.whenDone(response, (result, error) -> running.cancel(false));
-            return running.thenApply(Message.class::cast);
+            return running.thenApply(result -> result);
         });
         Stages.whenDone(delayed, (result, error) -> Stages.complete(response, result, error));
         return response;

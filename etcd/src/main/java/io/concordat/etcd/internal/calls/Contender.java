@@ -1,7 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
 import com.google.protobuf.ByteString;
-import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.watch.WatchHub;
 import io.concordat.etcd.internal.wire.Concurrency.CampaignResponse;
@@ -73,7 +72,7 @@ final class Contender {
                         .setRequestRange(RangeRequest.newBuilder().setKey(key).setKeysOnly(true)))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(holder(name).setKeysOnly(true)))
                 .build();
-        then(kv.txn(txn), entered -> {
+        then(kv.shortTxn(txn), entered -> {
             KeyValue own = entered.getResponses(1).getResponseRange().getKvs(0);
             boolean first = entered.getResponses(2)
                     .getResponseRange()
@@ -113,7 +112,7 @@ final class Contender {
                 .addCompare(createdAt(own.getKey(), own.getCreateRevision()))
                 .addSuccess(RequestOp.newBuilder().setRequestRange(ahead))
                 .build();
-        then(kv.txn(txn), found -> {
+        then(kv.shortTxn(txn), found -> {
             if (!found.getSucceeded()) {
                 throw new EtcdException(EtcdException.UNKNOWN, "mutex: session is expired");
             }
@@ -130,9 +129,7 @@ final class Contender {
         AtomicBoolean woken = new AtomicBoolean();
         WatchHub.Handle stream = hub.open(
                 new InnerWatch(() -> true, message -> {
-                    if (message.getCancelReason().equals(EtcdError.TOO_MANY_REQUESTS.text())) {
-                        held.completeExceptionally(EtcdError.TOO_MANY_REQUESTS.exception());
-                    } else if ((!message.getCreated() || message.getCanceled()) && woken.compareAndSet(false, true)) {
+                    if ((!message.getCreated() || message.getCanceled()) && woken.compareAndSet(false, true)) {
                         look(own);
                     }
                 }),
@@ -179,6 +176,6 @@ final class Contender {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(own.getKey())))
                 .build();
-        CompletableFuture<TxnResponse> unused = kv.txn(txn);
+        CompletableFuture<TxnResponse> unused = kv.shortTxn(txn);
     }
 }

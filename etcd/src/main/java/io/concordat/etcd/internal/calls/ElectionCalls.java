@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
+import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.watch.WatchHub;
 import io.concordat.etcd.internal.wire.Concurrency.CampaignRequest;
@@ -14,8 +15,10 @@ import io.concordat.etcd.internal.wire.Concurrency.ResignRequest;
 import io.concordat.etcd.internal.wire.Concurrency.UnlockRequest;
 import io.concordat.etcd.internal.wire.Kv.Compare;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
+import io.concordat.etcd.internal.wire.Kv.DeleteRangeResponse;
 import io.concordat.etcd.internal.wire.Kv.Done;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
+import io.concordat.etcd.internal.wire.Kv.RangeResponse;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
 import io.concordat.etcd.internal.wire.Kv.TxnResponse;
@@ -75,8 +78,9 @@ final class ElectionCalls {
     CompletableFuture<Done> unlock(UnlockRequest request) {
         return asEtcd(Stages.of(() -> kv.delete(
                         DeleteRangeRequest.newBuilder().setKey(request.getKey()).build()))
-                .thenApply(deleted ->
-                        Done.newBuilder().setHeader(deleted.getHeader()).build()));
+                .thenApply(deleted -> Done.newBuilder()
+                        .setHeader(((DeleteRangeResponse) deleted.head()).getHeader())
+                        .build()));
     }
 
     CompletableFuture<Done> proclaim(ProclaimRequest request) {
@@ -110,19 +114,20 @@ final class ElectionCalls {
         }
         // The create revision 0 would match a key that does not exist.
         Compare.Builder leads = Contender.createdAt(leader.getKey(), leader.getRev() == 0 ? -1 : leader.getRev());
-        return asEtcd(Stages.of(() -> kv.txn(
+        return asEtcd(Stages.of(() -> kv.shortTxn(
                 TxnRequest.newBuilder().addCompare(leads).addSuccess(operation).build())));
     }
 
-    CompletableFuture<LeaderResponse> leader(LeaderRequest request) {
-        return kv.range(Contender.holder(request.getName()).build()).thenApply(first -> {
+    CompletableFuture<Answer> leader(LeaderRequest request) {
+        return kv.range(Contender.holder(request.getName()).build()).thenApply(answer -> {
+            RangeResponse first = (RangeResponse) answer.whole();
             if (first.getKvsCount() == 0) {
                 throw new EtcdException(EtcdException.UNKNOWN, "election: no leader");
             }
-            return LeaderResponse.newBuilder()
+            return Answer.of(LeaderResponse.newBuilder()
                     .setHeader(first.getHeader())
                     .setKv(first.getKvs(0))
-                    .build();
+                    .build());
         });
     }
 

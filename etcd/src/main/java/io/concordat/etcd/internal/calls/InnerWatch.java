@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.calls;
 
 import com.google.protobuf.Message;
+import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
@@ -18,6 +19,12 @@ record InnerWatch(BooleanSupplier isReady, Consumer<WatchResponse> messages) imp
     @Override
     public void send(Message response) {
         messages.accept((WatchResponse) response);
+    }
+
+    /** The front asks only whether something has happened, so a long list of events is not read. */
+    @Override
+    public void send(Answer response) {
+        send(response.head());
     }
 
     @Override

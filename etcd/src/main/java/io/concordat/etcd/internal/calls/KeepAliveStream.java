@@ -12,11 +12,16 @@ import java.util.concurrent.CompletableFuture;
 /** One call of {@code LeaseKeepAlive}. Renewals run side by side, and are answered in order. */
 final class KeepAliveStream implements Receiver<LeaseId> {
     private static final int WINDOW = 256;
+    /** The heap of a renewal on its way. The first is part of the price of the call. */
+    private static final int RENEWAL_BYTES = 1 << 10;
 
     private final Responder out;
     private final LeaseCalls leases;
     private final Runnable unguard;
     private final Deque<CompletableFuture<LeaseGranted>> running = new ArrayDeque<>();
+    /** How many renewals are paid for. */
+    private int paid = 1;
+
     private boolean owesDemand;
     private boolean halfClosed;
 
@@ -49,7 +54,7 @@ final class KeepAliveStream implements Receiver<LeaseId> {
 
     @Override
     public synchronized void writable() {
-        while (!running.isEmpty() && running.getFirst().isDone()) {
+        while (!running.isEmpty() && running.getFirst().isDone() && out.ready()) {
             Stages.whenDone(running.removeFirst(), (result, error) -> {
                 if (result != null) {
                     out.send(result);
@@ -58,9 +63,15 @@ final class KeepAliveStream implements Receiver<LeaseId> {
                 }
             });
         }
+        int needed = running.size() + 1;
+        if (paid > needed) {
+            out.release((long) RENEWAL_BYTES * (paid - needed));
+            paid = needed;
+        }
         if (halfClosed && running.isEmpty()) {
             out.end(null);
-        } else if (owesDemand && running.size() < WINDOW && out.ready()) {
+        } else if (owesDemand && needed <= WINDOW && out.ready() && (paid == needed || out.reserve(RENEWAL_BYTES))) {
+            paid = needed;
             owesDemand = false;
             out.demand();
         }

@@ -1,16 +1,15 @@
 package io.concordat.etcd.internal.calls;
 
+import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.state.Permit;
 import io.concordat.etcd.internal.state.Requests;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Kv.CompactionRequest;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
-import io.concordat.etcd.internal.wire.Kv.DeleteRangeResponse;
 import io.concordat.etcd.internal.wire.Kv.Done;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import io.concordat.etcd.internal.wire.Kv.PutResponse;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
-import io.concordat.etcd.internal.wire.Kv.RangeResponse;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
 import io.concordat.etcd.internal.wire.Kv.TxnResponse;
@@ -18,6 +17,7 @@ import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -34,12 +34,11 @@ final class KvCalls {
         this.scans = scans;
     }
 
-    CompletableFuture<RangeResponse> range(RangeRequest request) {
+    CompletableFuture<Answer> range(RangeRequest request) {
         Requests.check(request);
         CompletableFuture<StoreView> source = view(request.getSerializable(), permit -> permit.check(request));
-        return then(source, !request.getRangeEnd().isEmpty(), view -> view.range(request)
-                .setHeader(store.header(view.revision()))
-                .build());
+        return then(source, !request.getRangeEnd().isEmpty(), view -> view.answer(request)
+                .withHeader(store.header(view.revision())));
     }
 
     private CompletableFuture<StoreView> view(boolean serializable, Consumer<Permit> check) {
@@ -51,34 +50,44 @@ final class KvCalls {
         return slow ? view.thenApplyAsync(work, scans) : view.thenApply(work);
     }
 
-    CompletableFuture<PutResponse> put(PutRequest request) {
+    CompletableFuture<Answer> put(PutRequest request) {
         Requests.check(request);
+        Requests.checkSize(request);
         CompletableFuture<StoreReply> written =
                 caller.write(StoreCommand.newBuilder().setPut(request));
         if (!request.getPrevKv()) {
-            return written.thenApply(reply -> PutResponse.newBuilder()
+            return written.thenApply(reply -> Answer.of(PutResponse.newBuilder()
                     .setHeader(store.header(reply.getRevision()))
-                    .build());
+                    .build()));
         }
-        return written.thenCompose(
-                reply -> store.reaching(reply.getIndex()).thenApply(view -> view.answer(request, reply)
-                        .setHeader(store.header(reply.getRevision()))
-                        .build()));
+        return written.thenCompose(reply -> store.reaching(reply.getIndex())
+                .thenApply(view -> view.answer(request, reply).withHeader(store.header(reply.getRevision()))));
     }
 
-    CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-        RequestOp.Builder delete = RequestOp.newBuilder().setRequestDeleteRange(request);
-        return txn(TxnRequest.newBuilder().addSuccess(delete).build())
-                .thenApply(txn -> txn.getResponses(0).getResponseDeleteRange().toBuilder()
-                        .setHeader(txn.getHeader())
-                        .build());
+    CompletableFuture<Answer> delete(DeleteRangeRequest request) {
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(request))
+                .build();
+        Requests.check(txn);
+        Requests.checkSize(request);
+        return write(txn, (view, reply) -> view.answer(request, reply));
     }
 
-    CompletableFuture<TxnResponse> txn(TxnRequest request) {
+    /** For the port's own transactions, whose ranges have a limit. */
+    CompletableFuture<TxnResponse> shortTxn(TxnRequest request) {
+        return txn(request).thenApply(answer -> (TxnResponse) answer.whole());
+    }
+
+    CompletableFuture<Answer> txn(TxnRequest request) {
         Requests.check(request);
         if (!Requests.any(request, op -> !op.hasRequestRange())) {
             return read(request);
         }
+        Requests.checkSize(request);
+        return write(request, (view, reply) -> view.answer(request, reply));
+    }
+
+    private CompletableFuture<Answer> write(TxnRequest request, BiFunction<StoreView, StoreReply, Answer> answer) {
         boolean readsHistory = Requests.any(
                 request,
                 op -> op.hasRequestRange()
@@ -91,17 +100,15 @@ final class KvCalls {
                                 || !op.getRequestDeleteRange().getRangeEnd().isEmpty());
         return caller.write(StoreCommand.newBuilder().setTxn(request))
                 .thenCompose(reply -> then(
-                        store.reaching(readsHistory ? reply.getIndex() : 0), slow, view -> view.answer(request, reply)
-                                .setHeader(store.header(reply.getRevision()))
-                                .build()));
+                        store.reaching(readsHistory ? reply.getIndex() : 0), slow, view -> answer.apply(view, reply)
+                                .withHeader(store.header(reply.getRevision()))));
     }
 
-    private CompletableFuture<TxnResponse> read(TxnRequest request) {
+    private CompletableFuture<Answer> read(TxnRequest request) {
         boolean serializable = Requests.any(request, op -> true)
                 && !Requests.any(request, op -> !op.getRequestRange().getSerializable());
         return then(view(serializable, permit -> permit.check(request)), true, view -> view.read(request)
-                .setHeader(store.header(view.revision()))
-                .build());
+                .withHeader(store.header(view.revision())));
     }
 
     CompletableFuture<Done> compact(CompactionRequest request) {

@@ -1,8 +1,12 @@
 package io.concordat.etcd.internal.calls;
 
 import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.answer.Answer;
+import io.concordat.etcd.internal.answer.Cursor;
 import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.LeaseTerm;
 import io.concordat.etcd.internal.state.Permit;
+import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Kv.Done;
 import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
 import io.concordat.etcd.internal.wire.Lease.LeaseGranted;
@@ -12,6 +16,7 @@ import io.concordat.etcd.internal.wire.Lease.LeaseTimeToLiveRequest;
 import io.concordat.etcd.internal.wire.Lease.LeaseTimeToLiveResponse;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -65,7 +70,7 @@ final class LeaseCalls {
                         .build()));
     }
 
-    CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+    CompletableFuture<Answer> timeToLive(LeaseTimeToLiveRequest request) {
         return orGone(StoreCommand.newBuilder().setTimeToLive(request.getID())).thenCompose(reply -> {
             LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(store.header(reply.getRevision()))
@@ -73,32 +78,38 @@ final class LeaseCalls {
                     .setTTL(reply.getRemainingSeconds())
                     .setGrantedTTL(reply.getGrantedSeconds());
             if (!request.getKeys() || reply.getRemainingSeconds() < 0) {
-                return CompletableFuture.completedFuture(response.build());
+                return CompletableFuture.completedFuture(Answer.of(response.build()));
             }
             return store.reaching(reply.getIndex())
                     .thenApplyAsync(
                             view -> {
                                 caller.permit(view).requireReadable(request.getID());
-                                view.keysOf(request.getID()).forEach(key -> response.addKeys(Protobuf.string(key)));
-                                return response.build();
+                                return Answer.listing(
+                                        response.build(),
+                                        LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER,
+                                        view.keysOf(request.getID()).count(),
+                                        () -> view.keysOf(request.getID()).map(Protobuf::string));
                             },
                             scans);
         });
     }
 
-    CompletableFuture<LeaseLeasesResponse> list() {
-        return store.linearizable()
-                .thenApplyAsync(
-                        view -> {
-                            Permit permit = caller.permit(view);
-                            view.leases().forEach(lease -> permit.requireReadable(lease.getID()));
-                            LeaseLeasesResponse.Builder response =
-                                    LeaseLeasesResponse.newBuilder().setHeader(store.header(view.revision()));
-                            view.leases()
-                                    .forEach(lease -> response.addLeases(
-                                            LeaseId.newBuilder().setID(lease.getID())));
-                            return response.build();
-                        },
-                        scans);
+    CompletableFuture<Answer> list() {
+        return store.linearizable().thenApplyAsync(this::list, scans);
+    }
+
+    private Answer list(StoreView view) {
+        Permit permit = caller.permit(view);
+        List<LeaseTerm> all = view.leases();
+        all.forEach(lease -> permit.requireReadable(lease.id()));
+        return Answer.listing(
+                        LeaseLeasesResponse.getDefaultInstance(),
+                        LeaseLeasesResponse.LEASES_FIELD_NUMBER,
+                        all.size(),
+                        () -> Cursor.<LeaseTerm>of(all)
+                                .map(lease ->
+                                        LeaseId.newBuilder().setID(lease.id()).build()))
+                .needing((long) Long.BYTES * all.size())
+                .withHeader(store.header(view.revision()));
     }
 }

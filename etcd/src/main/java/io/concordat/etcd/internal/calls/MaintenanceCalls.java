@@ -27,11 +27,14 @@ import java.util.zip.CRC32C;
 
 /** Status, members, alarms and hashes. */
 public final class MaintenanceCalls {
-    /** The version of etcd whose behaviour this endpoint has. Clients choose their features by it. */
-    public static final String VERSION = "3.5.21";
+    /** The version of etcd whose behaviour this endpoint has. Clients choose features by it; kubeadm wants 3.5.24. */
+    public static final String VERSION = "3.5.33";
 
     /** Clients take a size of 0 for an error. */
     private static final long EMPTY_BYTES = 4_096;
+
+    /** Programs take 0 for no hash. This is etcd's value for a store without keys. */
+    private static final int EMPTY_HASH = 1_084_519_789;
 
     private final StoreLink store;
     private final Backend backend;
@@ -114,10 +117,10 @@ public final class MaintenanceCalls {
                                 add.accept(event);
                                 return true;
                             });
-                            view.history().replay(first + 1, last, add);
+                            view.history().replay(Place.after(first), last).forEach(each -> add.accept(each.event()));
                             return HashResponse.newBuilder()
                                     .setHeader(store.header(view.revision()))
-                                    .setHash((int) sum.getValue())
+                                    .setHash(sum.getValue() == 0 ? EMPTY_HASH : (int) sum.getValue())
                                     .setCompactRevision(view.figures().compacted())
                                     .setHashRevision(last)
                                     .build();

@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.calls;
 
 import com.google.protobuf.ByteString;
+import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.EtcdError;
@@ -69,14 +70,13 @@ final class Observation implements Receiver<LeaderRequest> {
             return;
         }
         if (message.getCanceled()) {
-            end((message.getCreated() ? EtcdError.TOO_MANY_REQUESTS : EtcdError.COMPACTED).exception());
+            end(EtcdError.COMPACTED.exception());
         } else if (message.getCreated()) {
             report(view, from);
+        } else {
+            // As in etcd, an observer that is behind may miss a leader, but never the present one.
+            report(view, message.getHeader().getRevision());
         }
-        message.getEventsList().stream()
-                .mapToLong(event -> event.getKv().getModRevision())
-                .distinct()
-                .forEach(revision -> report(view, revision));
     }
 
     private void report(StoreView view, long revision) {
@@ -85,10 +85,10 @@ final class Observation implements Receiver<LeaderRequest> {
                 view.range(Contender.holder(name).setRevision(readable).build()).getKvsList()) {
             if (leader.getModRevision() != reported) {
                 reported = leader.getModRevision();
-                out.send(LeaderResponse.newBuilder()
+                out.send(Answer.of(LeaderResponse.newBuilder()
                         .setHeader(store.header(readable))
                         .setKv(leader)
-                        .build());
+                        .build()));
             }
         }
     }

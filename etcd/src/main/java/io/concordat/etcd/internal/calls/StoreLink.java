@@ -189,6 +189,11 @@ public final class StoreLink {
         return availability.serves();
     }
 
+    /** Whether etcd would have raised its alarm NOSPACE. */
+    public boolean isFull() {
+        return availability.hasCaughtUp() && newest().figures().isFull();
+    }
+
     /** The newest view of this node, which may lack writes that were answered. */
     public StoreView newest() {
         return views.newest();

@@ -15,6 +15,7 @@ final class WatchCall implements Receiver<WatchRequest> {
     private final Caller caller;
     private final StoreLink store;
     private final WatchHub.Handle stream;
+    private final boolean needsLeader;
     private final Runnable unguard;
     private final Runnable unguardState;
 
@@ -23,7 +24,8 @@ final class WatchCall implements Receiver<WatchRequest> {
         this.caller = caller;
         this.store = caller.store;
         this.stream = opened;
-        this.unguard = out.needsLeader()
+        this.needsLeader = out.needsLeader();
+        this.unguard = needsLeader
                 ? store.availability.whenLeaderless(() -> opened.fail(EtcdError.NO_LEADER.exception()))
                 : () -> {};
         // The watchers may have got wrong events, so the client must watch again at another member.
@@ -33,7 +35,9 @@ final class WatchCall implements Receiver<WatchRequest> {
     /** The hub asks for the next request only after this one, so they stay in order. */
     @Override
     public void received(WatchRequest request) {
-        Stages.whenDone(store.local().thenCompose(view -> awaitRights(request, view)), (view, error) -> {
+        CompletableFuture<StoreView> local =
+                needsLeader ? store.availability.whenServing().thenCompose(serving -> store.local()) : store.local();
+        Stages.whenDone(local.thenCompose(view -> awaitRights(request, view)), (view, error) -> {
             if (error == null) {
                 stream.received(request);
             } else {

@@ -1,149 +1,127 @@
 package io.concordat.etcd.internal.port;
 
-import com.google.protobuf.Message;
-import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import com.google.protobuf.UnsafeByteOperations;
+import io.concordat.etcd.internal.answer.Answer;
+import io.concordat.etcd.internal.answer.Piece;
+import io.concordat.etcd.internal.answer.WireForm;
 import io.concordat.etcd.internal.exchange.Call;
-import io.concordat.etcd.internal.exchange.Credentials;
-import io.concordat.etcd.internal.exchange.Receiver;
-import io.concordat.etcd.internal.exchange.Responder;
-import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
-import io.concordat.etcd.internal.state.Requests;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
-import java.net.SocketAddress;
-import java.util.Objects;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** One gRPC call. Listener methods run on the connection's thread. */
-final class GrpcExchange extends ServerCall.Listener<Bytes> implements Responder {
-    private static final Metadata.Key<String> HAS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+/** One gRPC call. Each message has a prefix: whether it is compressed, and its length in four bytes. */
+final class GrpcExchange extends Exchange {
+    private static final int PREFIX_BYTES = 5;
 
-    private final ServerCall<Bytes, Message> grpc;
-    private final Call<?> call;
-    private final Connections connections;
-    private final boolean needsLeader;
-    private final Credentials credentials;
-    private @Nullable Receiver<Message> receiver;
-    private AnswerBudget.@Nullable Charge charge;
-    private boolean begun;
-    private volatile boolean ended;
+    private final GrpcStream stream;
+    private final boolean gzip;
+    private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
+    private @Nullable ByteBuffer message;
+    /** Bytes for which the client has got no new window, because their requests still wait. */
+    private int unconsumed;
 
-    private GrpcExchange(ServerCall<Bytes, Message> grpc, Call<?> call, Metadata headers, Connections connections) {
-        this.grpc = grpc;
-        this.call = call;
-        this.connections = connections;
-        this.needsLeader = "true".equals(headers.get(HAS_LEADER));
-        this.credentials =
-                ClientNames.of(headers, connections.of(grpc.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+    GrpcExchange(Connection connection, Call<?> call, CallHeaders headers, GrpcStream stream, boolean gzip) {
+        super(connection, call, headers);
+        this.stream = stream;
+        this.gzip = gzip;
     }
 
-    static ServerCall.Listener<Bytes> start(
-            ServerCall<Bytes, Message> grpc, Call<?> call, Metadata headers, Connections connections) {
-        GrpcExchange exchange = new GrpcExchange(grpc, call, headers, connections);
-        exchange.receiver = call.open(exchange);
-        grpc.request(1);
-        return exchange;
-    }
-
-    private Receiver<Message> receiver() {
-        return Objects.requireNonNull(receiver);
-    }
-
-    @Override
-    public void onMessage(Bytes encoded) {
-        if (encoded.length() > Requests.MAX_BYTES) {
-            end(EtcdError.TOO_LARGE.exception());
-            return;
-        }
-        try {
-            receiver().received(Protobuf.decode(call.request().getParserForType(), encoded));
-        } catch (MalformedException e) {
-            end(new EtcdException(EtcdException.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
-        }
-    }
-
-    @Override
-    public void onHalfClose() {
-        if (!ended) {
-            receiver().halfClosed();
-        }
-    }
-
-    @Override
-    public void onReady() {
-        receiver().writable();
-    }
-
-    @Override
-    public void onCancel() {
-        onComplete();
-    }
-
-    @Override
-    public void onComplete() {
-        synchronized (this) {
-            ended = true;
-            if (charge != null) {
-                charge.release();
+    /** {@code last}: whether the client has ended its side. */
+    void data(ByteBuf data, boolean last) {
+        unconsumed += data.readableBytes();
+        receive(() -> {
+            while (data.isReadable() && wantsMore()) {
+                read(data);
             }
-        }
-        receiver().closed();
-    }
-
-    @Override
-    public boolean ready() {
-        return !ended && grpc.isReady();
-    }
-
-    @Override
-    public synchronized void send(Message response) {
-        if (!ended && !call.streams() && response.getSerializedSize() > AnswerBudget.LARGE_BYTES) {
-            SocketAddress client = grpc.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-            charge = connections.answers.admit(response.getSerializedSize(), () -> connections.disconnect(client));
-            if (charge == null) {
-                end(EtcdError.TIMED_OUT.exception());
+            if (last && isReceiving()) {
+                throw new EtcdException(EtcdException.INTERNAL, "grpc: the stream ends within a message");
+            } else if (last) {
+                lastReceived();
             }
-        }
-        if (ended) {
-            return;
-        }
-        if (!begun) {
-            begun = true;
-            grpc.sendHeaders(new Metadata());
-        }
-        grpc.sendMessage(response);
+        });
     }
 
-    @Override
-    public synchronized void end(@Nullable EtcdException error) {
-        if (!ended) {
-            ended = true;
-            grpc.close(
-                    error == null
-                            ? Status.OK
-                            : Status.fromCodeValue(error.status()).withDescription(error.text()),
-                    new Metadata());
+    private void read(ByteBuf data) {
+        if (message == null) {
+            copy(data, prefix);
+            if (prefix.hasRemaining()) {
+                return;
+            } else if (prefix.get(0) != 0 && !(gzip && prefix.get(0) == 1)) {
+                throw new EtcdException(EtcdException.INTERNAL, "grpc: a compressed message without its encoding");
+            }
+            message = ByteBuffer.wrap(inbox.announce(Integer.toUnsignedLong(prefix.getInt(1))));
+        }
+        copy(data, message);
+        if (!message.hasRemaining()) {
+            inbox.add(prefix.get(0) == 0 ? message.array() : inflate(message.array()));
+            stopReceiving();
         }
     }
 
-    @Override
-    public void demand() {
-        grpc.request(1);
+    private static void copy(ByteBuf from, ByteBuffer to) {
+        int count = Math.min(from.readableBytes(), to.remaining());
+        from.readBytes(to.array(), to.arrayOffset() + to.position(), count);
+        to.position(to.position() + count);
+    }
+
+    private byte[] inflate(byte[] compressed) {
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
+            byte[] inflated = in.readNBytes(Inbox.MAX_BYTES + 1);
+            inbox.withdraw(compressed);
+            return inbox.copyOf(UnsafeByteOperations.unsafeWrap(inflated));
+        } catch (IOException e) {
+            throw new EtcdException(
+                    EtcdException.INTERNAL, "grpc: failed to decompress the message: " + e.getMessage());
+        }
     }
 
     @Override
-    public Credentials credentials() {
-        return credentials;
+    boolean isReceiving() {
+        return prefix.position() > 0;
     }
 
     @Override
-    public boolean needsLeader() {
-        return needsLeader;
+    void stopReceiving() {
+        message = null;
+        prefix.clear();
+    }
+
+    @Override
+    void drained() {
+        stream.consumed(unconsumed);
+        unconsumed = 0;
+    }
+
+    @Override
+    Piece frame(Answer answer) {
+        long length = WireForm.length(answer);
+        if (length > Integer.MAX_VALUE) {
+            throw new EtcdException(
+                    EtcdException.RESOURCE_EXHAUSTED,
+                    "grpc: trying to send message larger than max (" + length + " vs. " + Integer.MAX_VALUE + ")");
+        }
+        ByteBuffer before = ByteBuffer.allocate(PREFIX_BYTES).putInt(1, (int) length);
+        return Piece.all(new Piece.Raw(UnsafeByteOperations.unsafeWrap(before.array())), WireForm.of(answer));
+    }
+
+    @Override
+    int window() {
+        return stream.window();
+    }
+
+    @Override
+    ChannelFuture write(ByteBuf slice) {
+        return stream.write(slice);
+    }
+
+    @Override
+    void finish(@Nullable EtcdException failure) {
+        stream.finish(failure);
     }
 }

@@ -1,185 +1,133 @@
 package io.concordat.etcd.internal.port;
 
-import com.google.protobuf.Message;
+import io.concordat.etcd.internal.answer.Answer;
+import io.concordat.etcd.internal.answer.JsonForm;
+import io.concordat.etcd.internal.answer.Piece;
 import io.concordat.etcd.internal.exchange.Call;
-import io.concordat.etcd.internal.exchange.Credentials;
-import io.concordat.etcd.internal.exchange.Receiver;
-import io.concordat.etcd.internal.exchange.Responder;
-import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
-import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Objects;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One call through the JSON gateway. The body holds all its requests. A stream has one chunk for each response. */
-final class HttpExchange implements Responder {
-    private final Channel channel;
-    private final Call<?> call;
-    private final boolean needsLeader;
-    private final Credentials credentials;
-    private final AnswerBudget answers;
-    /** Gets the write of the response's end. */
-    private final Consumer<ChannelFuture> finished;
+final class HttpExchange extends Exchange {
+    /** Room for the largest request in base64, with the names of its fields. */
+    private static final int MAX_BODY_BYTES = 4 << 20;
+    /** Parsing takes six times the length of a body for a moment, so large ones take turns. */
+    private static final Object LARGE_PARSE = new Object();
 
-    private Iterator<Message> requests = Collections.emptyIterator();
-    private @Nullable Receiver<Message> receiver;
-    private volatile boolean ended;
+    private static final int LARGE_BODY_BYTES = 256 << 10;
 
-    HttpExchange(
-            Channel channel,
-            Call<?> call,
-            HttpHeaders headers,
-            AnswerBudget answers,
-            Consumer<ChannelFuture> finished) {
-        this.channel = channel;
-        this.call = call;
-        this.needsLeader = headers.contains("Grpc-Metadata-hasleader", "true", true);
-        this.credentials = ClientNames.of(headers, channel);
-        this.answers = answers;
-        this.finished = finished;
+    private static final byte[] NOTHING = {};
+
+    private final HttpReply reply;
+    /** Gets the last text of the response. */
+    private final Consumer<String> last;
+
+    private byte[] body = NOTHING;
+    private int length;
+    private boolean receiving = true;
+    private volatile boolean begun;
+
+    HttpExchange(Connection connection, Call<?> call, CallHeaders headers, HttpReply reply, Consumer<String> last) {
+        super(connection, call, headers);
+        this.reply = reply;
+        this.last = last;
     }
 
-    /** On the channel's thread, like {@link #writable} and {@link #close}. */
-    void start(List<Message> all) {
-        if (call.streams()) {
-            HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-            head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-            HttpUtil.setTransferEncodingChunked(head, true);
-            ChannelFuture unused = channel.writeAndFlush(head);
+    /** Pays for a body of this length, or refuses the call. */
+    void expect(long bytes) {
+        admit();
+        receive(() -> grow(bytes));
+    }
+
+    private void grow(long bytes) {
+        if (bytes > MAX_BODY_BYTES) {
+            throw Inbox.tooLarge(bytes / 4 * 3);
         }
-        requests = (call.streams() ? all : all.subList(0, 1)).iterator();
-        receiver = call.open(this);
-        next();
+        inbox.pay(cost(bytes) - cost(body.length));
+        body = Arrays.copyOf(body, (int) bytes);
     }
 
-    private void next() {
-        Receiver<Message> open = receiver;
-        if (open != null && requests.hasNext()) {
-            open.received(requests.next());
-            if (!requests.hasNext()) {
-                open.halfClosed();
+    /** Also enough for the request that is in it, so that a body is seldom received and then refused. */
+    private static long cost(long bodyBytes) {
+        return bodyBytes * 3 / 2;
+    }
+
+    void content(ByteBuf content, boolean complete) {
+        receive(() -> {
+            int count = content.readableBytes();
+            if (length + count > body.length) {
+                grow(Math.max(length + count, Math.min(2L * body.length, MAX_BODY_BYTES)));
             }
-        }
-    }
-
-    void writable() {
-        if (receiver != null) {
-            receiver.writable();
-        }
-    }
-
-    void close() {
-        ended = true;
-        Receiver<Message> open = receiver;
-        receiver = null;
-        if (open != null) {
-            open.closed();
-        }
-    }
-
-    @Override
-    public boolean ready() {
-        return !ended && channel.isWritable();
-    }
-
-    @Override
-    public synchronized void send(Message response) {
-        if (ended) {
-            return;
-        } else if (call.streams()) {
-            chunk("{\"result\":" + GatewayJson.of(response) + "}");
-            return;
-        }
-        // The text exists as a string and as bytes, and base64 adds a third.
-        int size = response.getSerializedSize();
-        AnswerBudget.Charge charge =
-                size > AnswerBudget.LARGE_BYTES ? answers.admit(3L * size, () -> Connections.cut(channel)) : null;
-        if (size > AnswerBudget.LARGE_BYTES && charge == null) {
-            end(EtcdError.TIMED_OUT.exception());
-            return;
-        }
-        try {
-            finish(GatewayJson.response(HttpResponseStatus.OK, GatewayJson.of(response)), charge);
-        } catch (RuntimeException e) {
-            release(charge);
-            throw e;
-        }
-    }
-
-    private static void release(AnswerBudget.@Nullable Charge charge) {
-        if (charge != null) {
-            charge.release();
-        }
-    }
-
-    private void chunk(String json) {
-        ByteBuf line = Unpooled.wrappedBuffer((json + "\n").getBytes(StandardCharsets.UTF_8));
-        ChannelFuture unused = write(new DefaultHttpContent(line));
-    }
-
-    /**
-     * Netty writes at once on the channel's thread, and queues on others. So a write from there could overtake earlier
-     * ones, unless it is queued too.
-     */
-    private ChannelFuture write(Object message) {
-        if (!call.streams() || !channel.eventLoop().inEventLoop()) {
-            return channel.writeAndFlush(message);
-        }
-        ChannelPromise written = channel.newPromise();
-        channel.eventLoop().execute(() -> {
-            ChannelFuture unused = channel.writeAndFlush(message, written);
+            content.readBytes(body, length, count);
+            length += count;
+            if (complete) {
+                parse();
+            }
         });
-        return written;
     }
 
-    @Override
-    public synchronized void end(@Nullable EtcdException error) {
-        if (ended) {
-            return;
-        } else if (!call.streams()) {
-            finish(GatewayJson.response(Objects.requireNonNull(error, "a call without a response")), null);
-            return;
-        } else if (error != null) {
-            chunk(GatewayJson.inStream(error));
+    private void parse() {
+        inbox.refund(cost(body.length));
+        synchronized (length > LARGE_BODY_BYTES ? LARGE_PARSE : this) {
+            JsonRequests.read(body, length, call.request().getDescriptorForType(), request -> {
+                inbox.add(inbox.copyOf(request));
+                return call.streams();
+            });
         }
-        finish(LastHttpContent.EMPTY_LAST_CONTENT, null);
-    }
-
-    private void finish(Object last, AnswerBudget.@Nullable Charge charge) {
-        ended = true;
-        finished.accept(write(last).addListener(done -> release(charge)));
+        stopReceiving();
+        lastReceived();
+        open();
     }
 
     @Override
-    public void demand() {
-        channel.eventLoop().execute(this::next);
+    boolean isReceiving() {
+        return receiving;
     }
 
     @Override
-    public Credentials credentials() {
-        return credentials;
+    void stopReceiving() {
+        receiving = false;
+        body = NOTHING;
     }
 
     @Override
-    public boolean needsLeader() {
-        return needsLeader;
+    Piece frame(Answer answer) {
+        boolean first = !begun;
+        begun = true;
+        Piece json = JsonForm.of(answer);
+        if (!call.streams()) {
+            return Piece.all(Piece.text(reply.head(json.length())), json);
+        }
+        Piece line = Piece.all(Piece.text("{\"result\":"), json, Piece.text("}\n"));
+        String before = (first ? reply.headOfStream() : "") + reply.beforeChunk(line.length());
+        return Piece.all(Piece.text(before), line, Piece.text(reply.afterChunk()));
+    }
+
+    @Override
+    int window() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    ChannelFuture write(ByteBuf slice) {
+        return connection.channel.write(slice);
+    }
+
+    /** As in etcd, an error before the first response of a stream is also its status in HTTP. */
+    @Override
+    void finish(@Nullable EtcdException failure) {
+        if (failure != null && !begun) {
+            last.accept(reply.whole(call.streams() && isOpen() ? Page.inStream(failure) : Page.of(failure)));
+        } else if (!call.streams()) {
+            last.accept("");
+        } else {
+            last.accept((begun ? "" : reply.headOfStream())
+                    + (failure == null ? "" : reply.chunk(Page.inStream(failure).body()))
+                    + reply.chunk(""));
+        }
     }
 }

@@ -5,9 +5,11 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.answer.Cursor;
 import io.concordat.etcd.internal.wire.Auth.Permission;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
+import io.concordat.etcd.internal.wire.StoredAccounts.StoredRole;
 import io.concordat.etcd.internal.wire.StoredAccounts.StoredUser;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -101,6 +103,14 @@ public final class Accounts {
             throw EtcdError.ROLE_NOT_FOUND.exception();
         }
         return found.stored().getPermissionsList();
+    }
+
+    public Cursor<StoredUser> storedUsers() {
+        return users.cursor(KeyRange.ALL, (name, user) -> user);
+    }
+
+    public Cursor<StoredRole> storedRoles() {
+        return roles.cursor(KeyRange.ALL, (name, role) -> role.stored());
     }
 
     public List<String> userNames() {

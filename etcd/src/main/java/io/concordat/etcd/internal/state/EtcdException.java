@@ -6,6 +6,9 @@ public final class EtcdException extends RuntimeException {
     public static final int INVALID_ARGUMENT = 3;
     public static final int NOT_FOUND = 5;
     public static final int PERMISSION_DENIED = 7;
+    public static final int RESOURCE_EXHAUSTED = 8;
+    public static final int FAILED_PRECONDITION = 9;
+    public static final int OUT_OF_RANGE = 11;
     public static final int UNIMPLEMENTED = 12;
     public static final int INTERNAL = 13;
     public static final int UNAVAILABLE = 14;

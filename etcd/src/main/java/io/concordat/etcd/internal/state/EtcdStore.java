@@ -148,7 +148,7 @@ public final class EtcdStore implements StateMachine {
         }
     }
 
-    private static void describe(Leases.Term lease, long now, StoreReply.Builder reply) {
+    private static void describe(LeaseTerm lease, long now, StoreReply.Builder reply) {
         reply.setGrantedSeconds(lease.seconds()).setRemainingSeconds(lease.remainingSeconds(now));
     }
 
@@ -188,7 +188,7 @@ public final class EtcdStore implements StateMachine {
 
     private void requireLease(PutRequest put) {
         if (put.getLease() != 0) {
-            Leases.Term unused = store().leases.get(put.getLease());
+            LeaseTerm unused = store().leases.get(put.getLease());
         }
     }
 

@@ -2,8 +2,8 @@ package io.concordat.etcd.internal.state;
 
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
+import io.concordat.etcd.internal.answer.Cursor;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,17 +24,25 @@ public final class History {
         return encoded == null ? null : new StoredEvent(place.revision(), encoded);
     }
 
-    /** Visits the events of the revisions {@code first} to {@code last}, in order. */
-    public void replay(long first, long last, Consumer<StoredEvent> visitor) {
-        for (long revision = first; revision <= last; revision++) {
-            StoredEvent event;
-            for (int part = 0; (event = event(new Place(revision, part))) != null; part++) {
-                visitor.accept(event);
+    /** An event with its place. */
+    public record Placed(Place place, StoredEvent event) {}
+
+    /** The events from {@code first} to the end of the revision {@code last}, in order. */
+    public Cursor<Placed> replay(Place first, long last) {
+        Place[] next = {first};
+        return () -> {
+            for (Place place = next[0]; place.revision() <= last; place = Place.after(place.revision())) {
+                StoredEvent event = event(place);
+                if (event != null) {
+                    next[0] = place.following();
+                    return new Placed(place, event);
+                }
             }
-        }
+            return null;
+        };
     }
 
-    StoredEvent existing(Place place) {
+    public StoredEvent existing(Place place) {
         return Objects.requireNonNull(event(place), "the index names an event that is not stored");
     }
 
@@ -48,6 +56,11 @@ public final class History {
     /** Visits the puts that are in force just before {@code limit}, by key. Returns false when the visitor does. */
     public boolean scan(KeyRange range, Place limit, Predicate<StoredEvent> visitor) {
         return scanPlaces(range, limit, place -> visitor.test(existing(place)));
+    }
+
+    /** Where the puts are that are in force just before {@code limit}, by key. */
+    public Cursor<Place> places(KeyRange range, Place limit) {
+        return index.cursor(range, (key, versions) -> versions.before(limit));
     }
 
     boolean scanPlaces(KeyRange range, Place limit, Predicate<Place> visitor) {

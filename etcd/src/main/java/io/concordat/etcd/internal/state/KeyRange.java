@@ -39,6 +39,10 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
         return to == null || key.compareTo(to) < 0;
     }
 
+    public boolean contains(Bytes key) {
+        return key.compareTo(from) >= 0 && endsAfter(key);
+    }
+
     public boolean isEmpty() {
         return !endsAfter(from);
     }

@@ -87,9 +87,8 @@ final class Keyspace {
     }
 
     void deleteLeased(long lease, long clusterNanos) {
-        for (Bytes key : Leases.keys(leased, lease)) {
-            delete(Objects.requireNonNull(history().get(key, next())), clusterNanos);
-        }
+        Leases.keys(leased, lease)
+                .forEach(key -> delete(Objects.requireNonNull(history().get(key, next())), clusterNanos));
     }
 
     private void delete(StoredEvent old, long clusterNanos) {

@@ -3,9 +3,7 @@ package io.concordat.etcd.internal.state;
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import io.concordat.etcd.internal.answer.Cursor;
 import java.util.TreeSet;
 
 /** The leases. Each ends at a deadline in cluster time, which is stored: elections and restarts do not renew it. */
@@ -17,22 +15,14 @@ final class Leases {
 
     private final KeyedState state;
     private final Keyspace keyspace;
-    private final TreeSet<Term> byDeadline =
-            new TreeSet<>(Comparator.comparingLong(Term::deadline).thenComparingLong(Term::id));
-    private Tree<Term> byId = new Tree<>();
-
-    /** One lease. */
-    record Term(long id, long seconds, long deadline) {
-        long remainingSeconds(long now) {
-            return Math.max(0, deadline - now) / SECOND;
-        }
-    }
+    private final TreeSet<LeaseTerm> byDeadline = new TreeSet<>(LeaseTerm.BY_DEADLINE);
+    private Tree<LeaseTerm> byId = new Tree<>();
 
     Leases(KeyedState whole, Keyspace keyspace) {
         this.state = whole.scoped(PREFIX);
         this.keyspace = keyspace;
         state.scan(Bytes.EMPTY, Bytes.EMPTY, (key, value) -> {
-            index(new Term(key.u64(0), value.u64(0), value.u64(8)));
+            index(new LeaseTerm(key.u64(0), value.u64(0), value.u64(8)));
             return true;
         });
     }
@@ -42,13 +32,11 @@ final class Leases {
     }
 
     /** The keys of a lease, in order. */
-    static List<Bytes> keys(Tree<Boolean> leased, long id) {
-        List<Bytes> keys = new ArrayList<>();
-        leased.scan(KeyRange.prefixed(key(id)), (entry, unused) -> keys.add(entry.slice(8, entry.length() - 8)));
-        return keys;
+    static Cursor<Bytes> keys(Tree<Boolean> leased, long id) {
+        return leased.cursor(KeyRange.prefixed(key(id)), (entry, unused) -> entry.slice(8, entry.length() - 8));
     }
 
-    Tree<Term> byId() {
+    Tree<LeaseTerm> byId() {
         return byId;
     }
 
@@ -56,15 +44,15 @@ final class Leases {
         return (long) byDeadline.size() * StoredEvent.OVERHEAD;
     }
 
-    Term get(long id) {
-        Term term = byId.get(key(id));
+    LeaseTerm get(long id) {
+        LeaseTerm term = byId.get(key(id));
         if (term == null) {
             throw EtcdError.LEASE_NOT_FOUND.exception();
         }
         return term;
     }
 
-    Term grant(long id, long seconds, long now) {
+    LeaseTerm grant(long id, long seconds, long now) {
         if (id == 0) {
             throw EtcdError.MALFORMED.exception();
         } else if (seconds > MOST_SECONDS) {
@@ -75,20 +63,20 @@ final class Leases {
         return store(id, Math.max(seconds, LEAST_SECONDS), now);
     }
 
-    Term renew(long id, long now) {
-        Term old = get(id);
+    LeaseTerm renew(long id, long now) {
+        LeaseTerm old = get(id);
         byDeadline.remove(old);
         return store(id, old.seconds(), now);
     }
 
-    private Term store(long id, long seconds, long now) {
-        Term term = new Term(id, seconds, now + Math.min(seconds * SECOND, Long.MAX_VALUE - now));
+    private LeaseTerm store(long id, long seconds, long now) {
+        LeaseTerm term = new LeaseTerm(id, seconds, now + Math.min(seconds * SECOND, Long.MAX_VALUE - now));
         state.put(key(id), new ByteWriter(16).u64(seconds).u64(term.deadline()).toBytes());
         index(term);
         return term;
     }
 
-    private void index(Term term) {
+    private void index(LeaseTerm term) {
         byId = byId.with(key(term.id()), term);
         byDeadline.add(term);
     }

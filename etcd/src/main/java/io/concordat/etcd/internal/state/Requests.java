@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.state;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Protobuf;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
@@ -42,6 +43,13 @@ public final class Requests {
     public static void check(TxnRequest txn) {
         checkOperations(txn, MAX_OPERATIONS);
         Footprint unused = footprint(txn);
+    }
+
+    /** Of a write. Only the front checks it. */
+    public static void checkSize(MessageLite write) {
+        if (write.getSerializedSize() > MAX_BYTES) {
+            throw EtcdError.TOO_LARGE.exception();
+        }
     }
 
     private static void requireKey(ByteString key) {

@@ -1,13 +1,13 @@
 package io.concordat.etcd.internal.state;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.etcd.internal.answer.Answer;
+import io.concordat.etcd.internal.answer.Cursor;
+import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
-import io.concordat.etcd.internal.wire.Kv.PutResponse;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
 import io.concordat.etcd.internal.wire.Kv.RangeResponse;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
-import io.concordat.etcd.internal.wire.Kv.TxnResponse;
-import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
 import io.concordat.etcd.internal.wire.Store.Rules;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
 import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
@@ -19,7 +19,7 @@ public final class StoreView {
     private final long index;
     private final Figures figures;
     private final History history;
-    private final Tree<Leases.Term> leases;
+    private final Tree<LeaseTerm> leases;
     private final Tree<Boolean> leased;
 
     /**
@@ -32,13 +32,18 @@ public final class StoreView {
      */
     public record Figures(
             long revision, long compacted, long whole, long bytes, long outdatedBytes, Rules rules, Accounts accounts) {
+        /** Negative after large deletes, and under a lowered quota. */
+        public long room() {
+            return rules.getQuotaBytes() - bytes;
+        }
+
         /** Whether not even a small put has room. */
         public boolean isFull() {
             return bytes + 4 * StoredEvent.OVERHEAD > rules.getQuotaBytes();
         }
     }
 
-    StoreView(long index, Figures figures, History history, Tree<Leases.Term> leases, Tree<Boolean> leased) {
+    StoreView(long index, Figures figures, History history, Tree<LeaseTerm> leases, Tree<Boolean> leased) {
         this.index = index;
         this.figures = figures;
         this.history = history;
@@ -76,13 +81,18 @@ public final class StoreView {
         Ranges.checkRevision(revision, figures.compacted(), revision());
     }
 
-    public RangeResponse.Builder range(RangeRequest request) {
+    public Answer answer(RangeRequest request) {
         checkRevision(request.getRevision());
         return Ranges.answer(request, history, Place.after(revision()));
     }
 
+    /** Builds the whole response, so the request needs a limit. */
+    public RangeResponse range(RangeRequest request) {
+        return (RangeResponse) answer(request).whole();
+    }
+
     /** Executes a transaction that has no put and no delete. */
-    public TxnResponse.Builder read(TxnRequest txn) {
+    public Answer read(TxnRequest txn) {
         TxnPath path = TxnPath.of(txn, history, revision());
         path.checkRanges(figures.compacted(), revision());
         return answer(
@@ -94,28 +104,34 @@ public final class StoreView {
     }
 
     /** The response to an executed transaction. If it has ranges or asks for old values, this view must contain it. */
-    public TxnResponse.Builder answer(TxnRequest txn, StoreReply reply) {
+    public Answer answer(TxnRequest txn, StoreReply reply) {
         return new TxnAnswer(reply, history, figures.whole()).answer(txn);
     }
 
     /** The response to an executed put that this view contains. */
-    public PutResponse.Builder answer(PutRequest put, StoreReply reply) {
+    public Answer answer(PutRequest put, StoreReply reply) {
         return new TxnAnswer(reply.toBuilder().addWrites(1).build(), history, figures.whole()).put(put);
     }
 
-    /** Each lease with the seconds that were granted. */
-    public List<LeaseGrantRequest> leases() {
-        List<LeaseGrantRequest> all = new ArrayList<>();
-        leases.scan(
-                KeyRange.ALL,
-                (key, term) -> all.add(LeaseGrantRequest.newBuilder()
-                        .setID(term.id())
-                        .setTTL(term.seconds())
-                        .build()));
+    /** The response to a delete that was executed as a transaction of its own. As for a transaction. */
+    public Answer answer(DeleteRangeRequest delete, StoreReply reply) {
+        return new TxnAnswer(reply, history, figures.whole()).delete(delete);
+    }
+
+    /** The next to end comes first, as in etcd. */
+    public List<LeaseTerm> leases() {
+        List<LeaseTerm> all = new ArrayList<>();
+        leases.scan(KeyRange.ALL, (key, term) -> all.add(term));
+        all.sort(LeaseTerm.BY_DEADLINE);
         return all;
     }
 
-    public List<Bytes> keysOf(long lease) {
+    /** In the order of the bytes of their ids. */
+    public Cursor<LeaseTerm> leasesById() {
+        return leases.cursor(KeyRange.ALL, (key, term) -> term);
+    }
+
+    public Cursor<Bytes> keysOf(long lease) {
         return Leases.keys(leased, lease);
     }
 }

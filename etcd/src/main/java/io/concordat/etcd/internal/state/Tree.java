@@ -1,6 +1,10 @@
 package io.concordat.etcd.internal.state;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.etcd.internal.answer.Cursor;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +102,29 @@ final class Tree<V> {
             next = next.left;
         }
         return next.balancedOver(at.left, without(at.right, next.key));
+    }
+
+    /** The entries of a range in order, as {@code reader} sees them. It returns null for those to leave out. */
+    <R> Cursor<R> cursor(KeyRange range, BiFunction<Bytes, V, @Nullable R> reader) {
+        Deque<Branch<V>> path = new ArrayDeque<>();
+        for (Branch<V> at = root; at != null; ) {
+            int order = at.key.compareTo(range.from());
+            if (order >= 0) {
+                path.push(at);
+            }
+            at = order < 0 ? at.right : order > 0 ? at.left : null;
+        }
+        Cursor<Branch<V>> branches = () -> {
+            Branch<V> next = path.peek();
+            if (next == null || !range.endsAfter(next.key)) {
+                return null;
+            }
+            for (Branch<V> at = path.pop().right; at != null; at = at.left) {
+                path.push(at);
+            }
+            return next;
+        };
+        return branches.map(branch -> reader.apply(branch.key, branch.value));
     }
 
     /** Visits the entries of a range in order. Returns false as soon as the visitor does. */

@@ -1,19 +1,21 @@
 package io.concordat.etcd.internal.state;
 
 import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeResponse;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import io.concordat.etcd.internal.wire.Kv.PutResponse;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
-import io.concordat.etcd.internal.wire.Kv.RangeResponse;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;
 import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
 import io.concordat.etcd.internal.wire.Kv.ResponseOp;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
 import io.concordat.etcd.internal.wire.Kv.TxnResponse;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 
 /**
  * Builds the response to an executed transaction from its reply and the history. Replies are kept in the replicated
@@ -37,49 +39,60 @@ final class TxnAnswer {
     }
 
     /** Its header is empty. */
-    TxnResponse.Builder answer(TxnRequest txn) {
-        TxnResponse.Builder response = TxnResponse.newBuilder()
+    Answer answer(TxnRequest txn) {
+        TxnResponse head = TxnResponse.newBuilder()
                 .setHeader(ResponseHeader.getDefaultInstance())
-                .setSucceeded(branches.next());
-        for (RequestOp op : response.getSucceeded() ? txn.getSuccessList() : txn.getFailureList()) {
-            ResponseOp.Builder one = ResponseOp.newBuilder();
-            switch (op.getRequestCase()) {
-                case REQUEST_RANGE -> one.setResponseRange(range(op.getRequestRange()));
-                case REQUEST_PUT -> one.setResponsePut(put(op.getRequestPut()));
-                case REQUEST_DELETE_RANGE -> one.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
-                case REQUEST_TXN, REQUEST_NOT_SET -> one.setResponseTxn(answer(op.getRequestTxn()));
-            }
-            response.addResponses(one);
+                .setSucceeded(branches.next())
+                .build();
+        List<Answer> responses = new ArrayList<>();
+        for (RequestOp op : head.getSucceeded() ? txn.getSuccessList() : txn.getFailureList()) {
+            responses.add(
+                    switch (op.getRequestCase()) {
+                        case REQUEST_RANGE -> in(ResponseOp.RESPONSE_RANGE_FIELD_NUMBER, range(op.getRequestRange()));
+                        case REQUEST_PUT -> in(ResponseOp.RESPONSE_PUT_FIELD_NUMBER, put(op.getRequestPut()));
+                        case REQUEST_DELETE_RANGE ->
+                            in(ResponseOp.RESPONSE_DELETE_RANGE_FIELD_NUMBER, delete(op.getRequestDeleteRange()));
+                        case REQUEST_TXN, REQUEST_NOT_SET ->
+                            in(ResponseOp.RESPONSE_TXN_FIELD_NUMBER, answer(op.getRequestTxn()));
+                    });
         }
-        return response;
+        Answer all = Answer.around(head, TxnResponse.RESPONSES_FIELD_NUMBER, responses);
+        return parts > 0 ? all.afterWrite() : all;
     }
 
-    private RangeResponse.Builder range(RangeRequest request) {
+    private static Answer in(int field, Answer response) {
+        return Answer.around(ResponseOp.getDefaultInstance(), field, List.of(response));
+    }
+
+    private Answer range(RangeRequest request) {
         History source = reaching(request.getRevision() > 0 ? request.getRevision() : before);
-        return Ranges.answer(request, source, place()).setHeader(header());
+        return Ranges.answer(request, source, place()).withHeader(header());
     }
 
-    PutResponse.Builder put(PutRequest request) {
+    Answer put(PutRequest request) {
         PutResponse.Builder response = PutResponse.newBuilder();
         StoredEvent old = request.getPrevKv() ? reaching(before).get(Protobuf.bytes(request.getKey()), place()) : null;
         if (old != null) {
             response.setPrevKv(old.keyValue());
         }
         parts += writes.next();
-        return response.setHeader(header());
+        return Answer.of(response.setHeader(header()).build());
     }
 
-    private DeleteRangeResponse.Builder delete(DeleteRangeRequest request) {
+    Answer delete(DeleteRangeRequest request) {
         int deleted = writes.next();
-        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(deleted);
-        if (request.getPrevKv()) {
-            reaching(before).scan(KeyRange.of(request.getKey(), request.getRangeEnd()), place(), old -> {
-                response.addPrevKvs(old.keyValue());
-                return true;
-            });
-        }
+        History source = request.getPrevKv() ? reaching(before) : history;
+        Place place = place();
         parts += deleted;
-        return response.setHeader(header());
+        return Answer.listing(
+                DeleteRangeResponse.newBuilder()
+                        .setHeader(header())
+                        .setDeleted(deleted)
+                        .build(),
+                DeleteRangeResponse.PREV_KVS_FIELD_NUMBER,
+                request.getPrevKv() ? deleted : 0,
+                () -> source.places(KeyRange.of(request.getKey(), request.getRangeEnd()), place)
+                        .map(old -> source.existing(old).keyValue()));
     }
 
     /** The transaction was executed, so if its revision has been cleared since, it must not be called refused. */
@@ -94,7 +107,9 @@ final class TxnAnswer {
         return new Place(before + 1, parts);
     }
 
-    private ResponseHeader.Builder header() {
-        return ResponseHeader.newBuilder().setRevision(parts > 0 ? before + 1 : before);
+    private ResponseHeader header() {
+        return ResponseHeader.newBuilder()
+                .setRevision(parts > 0 ? before + 1 : before)
+                .build();
     }
 }

@@ -9,7 +9,6 @@ import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.KeyRange;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
-import io.concordat.etcd.internal.wire.Watch.Event;
 import io.concordat.etcd.internal.wire.Watch.WatchCreateRequest;
 import io.concordat.etcd.internal.wire.Watch.WatchRequest;
 import java.util.LinkedHashSet;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchHub {
     private static final int REVISIONS_PER_TURN = 256;
-    private static final long MAX_WATCHER_BYTES = 32 << 20;
 
     private final Executor loop;
     private final Supplier<StoreView> views;
@@ -44,7 +41,7 @@ public final class WatchHub {
     private final Set<WatchStream> due = new LinkedHashSet<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final AtomicLong watcherBytes = new AtomicLong();
+    private volatile boolean hasWatchers;
     /** Watchers that are not behind have all events up to this revision. */
     private long position;
     /** Those by which all watchers were last checked. */
@@ -104,7 +101,7 @@ public final class WatchHub {
 
     /** There is a newer view. */
     public void advanced() {
-        if (watcherBytes.get() > 0) {
+        if (hasWatchers) {
             schedule();
         }
     }
@@ -166,7 +163,7 @@ public final class WatchHub {
             stream.refused("mvcc: watcher range is empty", view.revision());
         } else if (request.getWatchId() != 0 && stream.watchers.containsKey(request.getWatchId())) {
             stream.refused("mvcc: duplicate watch ID provided on the WatchStream", view.revision());
-        } else if (watcherBytes.get() + Watcher.cost(range) > MAX_WATCHER_BYTES) {
+        } else if (!stream.out.reserve(Watcher.cost(range))) {
             stream.refused(EtcdError.TOO_MANY_REQUESTS.text(), view.revision());
         } else {
             long id = request.getWatchId() != 0 ? request.getWatchId() : stream.freeId();
@@ -177,7 +174,7 @@ public final class WatchHub {
     private void add(Watcher watcher, StoreView view) {
         watcher.stream.watchers.put(watcher.id, watcher);
         index.add(watcher);
-        watcherBytes.addAndGet(Watcher.cost(watcher.range));
+        hasWatchers = true;
         watcher.stream.created(watcher);
         if (watcher.next < view.figures().compacted()) {
             cancel(watcher, view, view.figures().compacted());
@@ -195,7 +192,8 @@ public final class WatchHub {
         watcher.stream.watchers.remove(watcher.id);
         watcher.stream.behind.remove(watcher);
         index.remove(watcher);
-        watcherBytes.addAndGet(-Watcher.cost(watcher.range));
+        hasWatchers = !index.isEmpty();
+        watcher.stream.out.release(Watcher.cost(watcher.range));
     }
 
     private void close(WatchStream stream) {
@@ -270,39 +268,37 @@ public final class WatchHub {
     private void deliver(StoreView view, long revision) {
         Pass pass = new Pass(view, index, false);
         pass.walk(revision, revision);
-        pass.deferred.forEach(watcher -> fallBehind(watcher, revision));
-        pass.found.forEach((watcher, events) -> {
+        for (Watcher watcher : pass.begun) {
             if (watcher.stream.out.ready()) {
-                watcher.stream.events(watcher, events, revision);
+                watcher.stream.events(watcher, view, revision);
             } else {
+                watcher.batch = null;
                 fallBehind(watcher, revision);
             }
-        });
+        }
     }
 
-    /** One pass for all watchers of the stream that are behind. */
+    /** One pass for all watchers of the stream that are behind. A batch may take many passes. */
     private void catchUp(WatchStream stream, StoreView view) {
         WatcherIndex late = new WatcherIndex();
         long from = position + 1;
         for (Watcher watcher : List.copyOf(stream.behind)) {
-            if (watcher.next < view.figures().whole()) {
+            if (watcher.oldestNeeded() < view.figures().whole()) {
                 cancel(watcher, view, view.figures().compacted());
-            } else {
+            } else if (watcher.next <= position && (watcher.batch == null || !watcher.batch.isFull())) {
                 late.add(watcher);
                 from = Math.min(from, watcher.next);
             }
         }
-        Pass pass = new Pass(view, late, true);
-        long reached = pass.walk(from, position);
-        long sent = 0;
+        long reached = new Pass(view, late, true).walk(from, position);
         for (Watcher watcher : List.copyOf(stream.behind)) {
-            List<Event> events = pass.found.get(watcher);
-            if (pass.deferred.contains(watcher) || (events != null && sent >= Pass.BYTES)) {
-                continue;
+            Batch batch = watcher.batch;
+            boolean full = batch != null && batch.isFull();
+            watcher.next = Math.max(watcher.next, 1 + (batch != null && full ? batch.lastRevision() : reached));
+            if ((full || watcher.next > position) && stream.out.ready()) {
+                stream.events(watcher, view, watcher.next - 1);
             }
-            sent += events == null ? 0 : stream.events(watcher, events, view.revision());
-            watcher.next = Math.max(watcher.next, reached + 1);
-            if (watcher.next > position) {
+            if (watcher.next > position && watcher.batch == null) {
                 watcher.behind = false;
                 stream.behind.remove(watcher);
             }

@@ -1,13 +1,11 @@
 package io.concordat.etcd.internal.watch;
 
 import io.concordat.etcd.internal.exchange.Responder;
-import io.concordat.etcd.internal.state.Requests;
+import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
-import io.concordat.etcd.internal.wire.Watch.Event;
 import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
@@ -15,8 +13,6 @@ import java.util.function.LongFunction;
 /** The watchers of one call, and the messages to its client. Confined to the hub's thread, the only one that sends. */
 final class WatchStream {
     private static final long NO_WATCHER = -1;
-    /** Below etcd's limit of a request by more than the other fields take. */
-    private static final int FRAGMENT_BYTES = Requests.MAX_BYTES - 1_024;
 
     final Responder out;
     final WatchRights rights;
@@ -74,25 +70,17 @@ final class WatchStream {
                 .build());
     }
 
-    /** Returns the bytes that were sent. */
-    long events(Watcher watcher, List<Event> events, long revision) {
-        watcher.idle = false;
-        WatchResponse.Builder message = message(watcher.id, Math.max(revision, watcher.createdAt));
-        long total = 0;
-        long inMessage = 0;
-        for (Event event : events) {
-            int size = event.getSerializedSize() + 4;
-            if (watcher.takesFragments && inMessage > 0 && inMessage + size > FRAGMENT_BYTES) {
-                out.send(message.setFragment(true).build());
-                message.clearEvents();
-                inMessage = 0;
-            }
-            message.addEvents(event);
-            inMessage += size;
-            total += size;
+    /**
+     * Sends the watcher's batch, if it has one. Some clients resume after the revision of the header, so that is the
+     * one up to which the watcher has got everything.
+     */
+    void events(Watcher watcher, StoreView view, long reached) {
+        Batch batch = watcher.batch;
+        if (batch != null) {
+            watcher.batch = null;
+            watcher.idle = false;
+            new EventMessages(watcher, batch, view, message(watcher.id, reached).build()).sendTo(out);
         }
-        out.send(message.setFragment(false).build());
-        return total;
     }
 
     /** Answers a request for progress if all watchers have everything up to {@code position}. */

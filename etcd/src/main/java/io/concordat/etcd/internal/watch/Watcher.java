@@ -5,6 +5,7 @@ import io.concordat.etcd.internal.state.KeyRange;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.state.StoredEvent;
 import io.concordat.etcd.internal.wire.Watch.WatchCreateRequest;
+import org.jspecify.annotations.Nullable;
 
 /** One watch of a stream. Confined to the hub's thread. */
 final class Watcher {
@@ -24,6 +25,10 @@ final class Watcher {
     final long compactedAtCreation;
     /** It needs no event before this revision. Unless it is behind, it has also got all up to the hub's position. */
     long next;
+
+    /** Its events before {@link #next} that are not sent yet; null if there are none. */
+    @Nullable
+    Batch batch;
 
     boolean behind;
     boolean idle = true;
@@ -48,7 +53,13 @@ final class Watcher {
         return (long) OVERHEAD + range.from().length() + (to == null ? 0 : to.length());
     }
 
-    boolean accepts(StoredEvent event) {
-        return event.revision() >= next && (event.isDelete() ? deletes : puts);
+    /** Whether it asks for events of this kind. */
+    boolean wants(StoredEvent event) {
+        return event.isDelete() ? deletes : puts;
+    }
+
+    /** The first revision that it still needs. */
+    long oldestNeeded() {
+        return batch == null ? next : batch.first().revision();
     }
 }

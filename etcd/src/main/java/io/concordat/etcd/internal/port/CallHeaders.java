@@ -1,13 +1,11 @@
 package io.concordat.etcd.internal.port;
 
 import io.concordat.etcd.internal.exchange.Credentials;
-import io.grpc.Metadata;
 import io.netty.channel.Channel;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.security.Principal;
+import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1String;
@@ -17,30 +15,31 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the credentials of a call from its headers and its connection. */
-final class ClientNames {
-    private static final AttributeKey<String> CERTIFIED = AttributeKey.valueOf(ClientNames.class, "certified");
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+/** What a call needs of its headers and its connection. Nothing else of them is kept. */
+record CallHeaders(boolean needsLeader, Credentials credentials) {
+    private static final AttributeKey<String> CERTIFIED = AttributeKey.valueOf(CallHeaders.class, "certified");
     private static final String BEARER = "Bearer ";
 
-    private ClientNames() {}
-
-    /** {@code channel}: null if it has been closed. */
-    static Credentials of(Metadata headers, @Nullable Channel channel) {
-        return of(headers.get(TOKEN), headers.get(AUTHORIZATION), channel);
+    static CallHeaders ofGrpc(Channel channel, Function<String, @Nullable String> headers) {
+        return of(channel, headers, "");
     }
 
-    static Credentials of(HttpHeaders headers, Channel channel) {
-        return of(headers.get("Grpc-Metadata-token"), headers.get(HttpHeaderNames.AUTHORIZATION), channel);
+    static CallHeaders ofGateway(Channel channel, Function<String, @Nullable String> headers) {
+        return of(channel, headers, "grpc-metadata-");
     }
 
-    private static Credentials of(@Nullable String token, @Nullable String authorization, @Nullable Channel channel) {
-        String sent = token != null ? token : authorization;
-        return new Credentials(
-                sent != null && sent.startsWith(BEARER) ? sent.substring(BEARER.length()) : sent,
-                channel == null ? "" : certified(channel));
+    private static CallHeaders of(Channel channel, Function<String, @Nullable String> headers, String prefix) {
+        String token = headers.apply(prefix + "token");
+        String sent = token != null ? token : headers.apply("authorization");
+        return new CallHeaders(
+                "true".equalsIgnoreCase(headers.apply(prefix + "hasleader")),
+                new Credentials(
+                        sent != null && sent.startsWith(BEARER) ? sent.substring(BEARER.length()) : sent,
+                        certified(channel)));
+    }
+
+    int bytes() {
+        return credentials.token() == null ? 0 : credentials.token().length();
     }
 
     private static String certified(Channel channel) {

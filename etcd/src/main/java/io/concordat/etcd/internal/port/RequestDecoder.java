@@ -1,0 +1,86 @@
+package io.concordat.etcd.internal.port;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.util.List;
+
+/** Decodes one request of HTTP/1.1 at a time, and pays for the bytes that wait. Confined to the loop. */
+final class RequestDecoder extends HttpRequestDecoder {
+    /** As in etcd. */
+    private static final int MAX_HEAD_BYTES = 1 << 20;
+    /** A header of a few bytes takes three objects. */
+    private static final int HEAP_PER_HEADER_BYTE = 24;
+    /** The decoder's line buffer grows by doubling, and never shrinks. */
+    private static final int HEAP_PER_LINE_BYTE = 2;
+
+    private static final int FREE_LINE_BYTES = 1 << 10;
+    /** Reading goes on during a call, because only that shows when the client leaves. */
+    private static final int MAX_WAITING_BYTES = 16 << 10;
+
+    private final Connection connection;
+    private boolean held;
+    private long headBytes;
+    private long longestHead;
+
+    RequestDecoder(Connection connection) {
+        super(new HttpDecoderConfig()
+                .setMaxInitialLineLength(MAX_HEAD_BYTES)
+                .setMaxHeaderSize(MAX_HEAD_BYTES)
+                .setMaxChunkSize(Outbox.LARGE_SLICE));
+        this.connection = connection;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
+        if (held) {
+            return;
+        }
+        int before = in.readableBytes();
+        super.decode(context, in, out);
+        if (isAtHead(out)) {
+            headBytes += before - in.readableBytes();
+            longestHead = Math.max(longestHead, headBytes);
+        }
+        if (!out.isEmpty()) {
+            headBytes = 0;
+            held = out.get(out.size() - 1) instanceof LastHttpContent;
+        }
+    }
+
+    private static boolean isAtHead(List<Object> out) {
+        return out.isEmpty() || out.get(0) instanceof HttpRequest;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+        super.channelRead(context, bytes);
+        int waiting = actualReadableBytes();
+        longestHead = Math.max(longestHead, held ? 0 : waiting);
+        connection.pause(held && waiting > MAX_WAITING_BYTES);
+        connection.buffers((waiting == 0 ? 0 : internalBuffer().capacity())
+                + HEAP_PER_HEADER_BYTE * headBytes
+                + HEAP_PER_LINE_BYTE * Math.max(0, longestHead - FREE_LINE_BYTES));
+    }
+
+    /** The last request is answered. */
+    void next() {
+        held = false;
+        ChannelHandlerContext context = connection.channel.pipeline().context(this);
+        if (context != null && actualReadableBytes() > 0) {
+            context.executor().execute(() -> {
+                try {
+                    if (!context.isRemoved()) {
+                        channelRead(context, Unpooled.EMPTY_BUFFER);
+                    }
+                } catch (Exception e) {
+                    connection.failed(e);
+                }
+            });
+        }
+    }
+}
