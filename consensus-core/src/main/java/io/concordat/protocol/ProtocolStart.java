@@ -1,6 +1,7 @@
 package io.concordat.protocol;
 
 import io.concordat.batch.GroupContext;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
@@ -11,7 +12,6 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +48,6 @@ public record ProtocolStart(
         @Nullable Signer signer,
         List<RecordOp.Put> ownMessages) {
 
-    private static final String FIRST_INDEX = "epoch.first-index";
-    private static final String FIRST_LEADER = "epoch.first-leader";
-
     /** The configuration in force at the end of the log. */
     public Membership members() {
         return configurations.get(configurations.size() - 1).membership();
@@ -68,7 +65,7 @@ public record ProtocolStart(
 
     /** As {@link #firstIndex()}, from the settings of a start or of a {@link ProtocolFactory.SignatureContext}. */
     public static long firstIndex(Settings settings) {
-        return settings.number(FIRST_INDEX, 1, 1, Long.MAX_VALUE);
+        return EpochSettings.decode(settings).firstIndex();
     }
 
     /**
@@ -76,15 +73,12 @@ public record ProtocolStart(
      * have taken part in this epoch.
      */
     public int firstLeader() {
-        return (int) settings.number(FIRST_LEADER, 0, 0, Integer.MAX_VALUE);
+        return EpochSettings.decode(settings).firstLeader();
     }
 
     /** {@code agreed} with the values of {@link #firstIndex} and {@link #firstLeader}. */
     public static Settings ofEpoch(Settings agreed, long firstIndex, int firstLeader) {
-        TreeMap<String, String> values = new TreeMap<>(agreed.values());
-        values.put(FIRST_INDEX, Long.toString(firstIndex));
-        values.put(FIRST_LEADER, Integer.toString(firstLeader));
-        return new Settings(values);
+        return EpochSettings.encode(EpochSettings.decode(agreed).beginningAt(firstIndex, firstLeader), agreed);
     }
 
     /** Entries from {@code firstIndex} up to the next run have this term. */

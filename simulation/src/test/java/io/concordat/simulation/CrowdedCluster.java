@@ -14,7 +14,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
 import io.concordat.engine.HostSetup;
@@ -261,7 +261,7 @@ final class CrowdedCluster {
                         world.context.cluster(),
                         world.first().membership(),
                         true,
-                        Revisions.settings(world.first()),
+                        EpochSettings.of(world.first()),
                         world.limits,
                         world.plan.protocol,
                         IntStream.range(0, groups)

@@ -11,7 +11,8 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine;
@@ -54,7 +55,7 @@ class StoredExecutionTest {
 
     @Test
     void everyBatchOfAllServicesGivesTheStateOfRevisionThree() throws Exception {
-        Settings rules = Revisions.with(Settings.NONE, 3);
+        Settings rules = EpochSettings.encode(EpochStart.PLAIN.withRevision(3), Settings.NONE);
         List<String> services = List.of("counter", "lock", "limiter", "etcd");
         GroupMachine machine = open(new MerkleState(), rules, services);
         for (Step step : steps("0.3")) {
@@ -96,7 +97,7 @@ class StoredExecutionTest {
         List<Step> steps = steps("0.2");
         GroupMachine old = open(new MerkleState());
         steps.subList(0, 300).forEach(step -> old.apply(step.entry()));
-        Settings upgraded = Revisions.with(Settings.NONE, 3);
+        Settings upgraded = EpochSettings.encode(EpochStart.PLAIN.withRevision(3), Settings.NONE);
         GroupMachine steady = open(new MerkleState(old.keyed()), upgraded);
         GroupMachine restarted = open(new MerkleState(restored(old).keyed()), upgraded);
         assertThat(steady.freeze().root()).isEqualTo(steps.get(299).root());

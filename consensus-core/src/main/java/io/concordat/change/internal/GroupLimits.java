@@ -1,11 +1,9 @@
 package io.concordat.change.internal;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.GroupDefinition;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
 import java.math.BigInteger;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,10 +17,6 @@ public record GroupLimits(long state, long perClient) {
     /** The heap that a further group takes beside its state. */
     public static final long OF_AN_EMPTY_GROUP = 128 << 10;
 
-    /** No file and no configuration can hold these keys. */
-    private static final String OF_NUMBER = "epoch.state-bytes.";
-
-    private static final String PENDING_OF_NODE = "epoch.pending-bytes-of-node";
     private static final long LEAST = 1L << 20;
     private static final long MOST = 64L << 30;
 
@@ -35,12 +29,6 @@ public record GroupLimits(long state, long perClient) {
     public static GroupLimits of(Settings agreed, String group) {
         Long own = byGroup(agreed).get(group);
         return own == null ? usual(agreed) : usual(agreed).scaledTo(own);
-    }
-
-    /** From the settings with which the engine runs an epoch: see {@link #numbered}. */
-    public static GroupLimits of(Settings ofEpoch, int group) {
-        long own = ofEpoch.bytes(OF_NUMBER + group, "0B");
-        return own == 0 ? usual(ofEpoch) : usual(ofEpoch).scaledTo(own);
     }
 
     /** One client key keeps its part of the state. */
@@ -90,30 +78,5 @@ public record GroupLimits(long state, long perClient) {
         values.put(STATE, divided.state / LEAST + "MiB");
         values.put(PER_CLIENT, divided.perClient / LEAST + "MiB");
         return next.withSettings(Settings.of(values));
-    }
-
-    /** The agreed settings, and the bounds of single groups by the numbers that execution knows them by. */
-    static Settings numbered(Configuration configuration) {
-        Map<String, Long> bounds = byGroup(configuration.settings());
-        TreeMap<String, String> values = new TreeMap<>(configuration.settings().values());
-        for (GroupDefinition group : configuration.groups()) {
-            Long own = bounds.get(group.name());
-            if (own != null) {
-                values.put(OF_NUMBER + group.id(), own + "B");
-            }
-        }
-        return Settings.of(values);
-    }
-
-    /** {@code ofEpoch}, for a node whose groups together may hold only {@code bytes} of pending requests. */
-    public static Settings withPendingOfNode(Settings ofEpoch, long bytes) {
-        TreeMap<String, String> values = new TreeMap<>(ofEpoch.values());
-        values.put(PENDING_OF_NODE, bytes + "B");
-        return Settings.of(values);
-    }
-
-    /** 0 if each group has a bound of its own. */
-    public static long pendingOfNode(Settings ofEpoch) {
-        return ofEpoch.bytes(PENDING_OF_NODE, "0B");
     }
 }

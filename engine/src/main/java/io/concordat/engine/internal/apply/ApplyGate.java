@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.apply;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.engine.internal.context.ReplicaContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +20,9 @@ public final class ApplyGate {
 
     public ApplyGate(ReplicaContext context, Applier applier) {
         this.applier = applier;
-        this.stateLimit =
-                GroupLimits.of(context.setup().settings(), context.groupId()).state();
+        this.stateLimit = EpochSettings.decode(context.setup().settings())
+                .limitsOf(context.groupId(), context.setup().settings())
+                .state();
         // The protocol uses the other half for entries.
         this.mostRetained = context.limits().entryCacheBytes() / 2
                 + context.setup().facts().spareHeapBytes()

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.context;
 
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.idle.ElectionTurns;
 import io.concordat.engine.internal.idle.SharedHeartbeats;
@@ -49,7 +49,7 @@ public final class SharedByGroups {
 
     /** What one group may hold for clients in the epoch of {@code setup}. */
     public synchronized Budget pending(HostSetup setup) {
-        long ofNode = GroupLimits.pendingOfNode(setup.settings());
+        long ofNode = EpochSettings.decode(setup.settings()).pendingOfNode();
         if (ofNode == 0) {
             return new Budget(setup.limits().pendingBytes());
         }

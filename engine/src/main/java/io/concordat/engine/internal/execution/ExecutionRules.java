@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.GroupLimits;
-import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import java.util.SortedMap;
@@ -34,7 +34,7 @@ public record ExecutionRules(SortedMap<String, String> values) {
             // Absent otherwise, as in the logs of releases without this key.
             values.put(GroupLimits.BY_GROUP, GroupLimits.byGroup(settings).toString());
         }
-        values.put(REVISION, Integer.toString(Revisions.of(settings)));
+        values.put(REVISION, Integer.toString(EpochSettings.decode(settings).revision()));
         values.put(MACHINE, machine.replace('\n', ' '));
         return new ExecutionRules(values);
     }

@@ -4,6 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.state.MerkleState;
@@ -24,7 +25,7 @@ final class StateQuota {
     /** The agreed bounds, in bytes of memory that entries are estimated to take. */
     record Bounds(long total, long perClient) {
         static Bounds of(Settings settings, int group) {
-            GroupLimits limits = GroupLimits.of(settings, group);
+            GroupLimits limits = EpochSettings.decode(settings).limitsOf(group, settings);
             return new Bounds(limits.state(), limits.perClient());
         }
     }

@@ -7,6 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.ChangeRules;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.NodeReport;
@@ -154,7 +155,9 @@ final class ChangeReadiness {
     private void requireStatesFit(Configuration present, HostSetup next) throws StartRefused {
         for (GroupHost group : groups.all()) {
             Replica replica = Objects.requireNonNull(group.current.get());
-            long bound = GroupLimits.of(next.settings(), group.parts.id).state();
+            long bound = EpochSettings.decode(next.settings())
+                    .limitsOf(group.parts.id, next.settings())
+                    .state();
             long used = replica.applier.stateBytes();
             if (used > bound
                     && bound < GroupLimits.of(present.settings(), group.name()).state()) {

@@ -4,6 +4,7 @@ import io.concordat.api.Condition;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Revisions;
@@ -233,7 +234,7 @@ public final class Replica extends ReplicaLoop {
                         setup.limits(),
                         protocol.relevance()),
                 setup.signing() ? context.counters().counting(setup.signer()) : null,
-                Revisions.of(setup.settings()) > Revisions.OLDEST,
+                EpochSettings.decode(setup.settings()).revision() > Revisions.OLDEST,
                 (from, message, taken) -> postHere(
                         () -> {
                             taken.run();

@@ -9,7 +9,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;
@@ -90,7 +90,7 @@ public final class LogReplay {
         long index = loaded == null ? 0 : loaded.manifest().index();
         this.epoch = history.epochAt(index + 1);
         Settings agreed = configuration().settings();
-        Settings rules = Revisions.settings(configuration());
+        Settings rules = EpochSettings.of(configuration());
         MachineSource machines = machines(epoch == 0 && requireSameRules(index));
         this.machine = loaded == null
                 ? GroupMachine.empty(history.context(epoch), code.limits(agreed), rules, machines)
@@ -116,7 +116,7 @@ public final class LogReplay {
         MachineSource machines =
                 new MachineSource(code.machines(group, agreed), new MachineCalls(group.name()), false, checkpoints);
         GroupMachine machine =
-                GroupMachine.empty(context, code.limits(agreed), Revisions.settings(configuration), machines);
+                GroupMachine.empty(context, code.limits(agreed), EpochSettings.of(configuration), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
         return new Result(whole(machine, checkpoints), group, configuration);
     }
@@ -149,7 +149,7 @@ public final class LogReplay {
                     machine.freeze(),
                     history.context(epoch),
                     code.limits(agreed),
-                    Revisions.settings(configuration()),
+                    EpochSettings.of(configuration()),
                     machines(false));
             judgeChanges();
         }
@@ -198,7 +198,7 @@ public final class LogReplay {
         }
         Settings agreed = configuration().settings();
         String version = MachineSource.version(definition().name(), code.machines(definition(), agreed));
-        ExecutionRules now = ExecutionRules.of(code.limits(agreed), Revisions.settings(configuration()), version);
+        ExecutionRules now = ExecutionRules.of(code.limits(agreed), EpochSettings.of(configuration()), version);
         ExecutionRules before = ExecutionRules.decode(record.slice(Long.BYTES, record.length() - Long.BYTES));
         if (!before.equals(now)) {
             throw new StorageException(

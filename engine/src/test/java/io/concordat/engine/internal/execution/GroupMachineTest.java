@@ -10,6 +10,8 @@ import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -76,7 +78,7 @@ class GroupMachineTest {
     @Test
     void anIdleGroupRecordsTheTimeOnItsWayToADistantTimer() {
         long second = 1_000_000_000;
-        Settings newest = Revisions.with(Settings.NONE, Revisions.NEWEST);
+        Settings newest = EpochSettings.encode(EpochStart.PLAIN.withRevision(Revisions.NEWEST), Settings.NONE);
         Journal journal = new Journal();
         GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, newest, () -> journal);
         assertThat(machine.batchDue(machine.nextDeadline())).isEqualTo(Long.MAX_VALUE);

@@ -7,9 +7,9 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LocalOverrides;
-import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
@@ -139,12 +139,13 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
                         watched(group, parts.machines().select(group, configuration.settings())),
                         keepsChanges(group) ? feeds.computeIfAbsent(group.id(), id -> firstFeed.sibling()) : null));
             }
-            Settings settings = LocalOverrides.beside(Revisions.settings(configuration), parts.own());
+            Settings settings = LocalOverrides.beside(EpochSettings.of(configuration), parts.own());
             Limits limits = ConfigKeys.limits(configuration.settings());
             double share = bufferShare(heapOf(configuration));
             if (share < 1) {
                 long pending = (long) (share * groups.size() * limits.pendingBytes());
-                settings = GroupLimits.withPendingOfNode(settings, Math.max(pending, limits.pendingBytes()));
+                long ofNode = Math.max(pending, limits.pendingBytes());
+                settings = EpochSettings.encode(EpochStart.of(configuration).withPendingOfNode(ofNode), settings);
                 limits = limits.with(Map.of("entryCacheBytes", (int) (share * limits.entryCacheBytes())));
             }
             return new HostSetup(

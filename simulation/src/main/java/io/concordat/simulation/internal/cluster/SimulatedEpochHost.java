@@ -5,6 +5,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
@@ -83,7 +84,7 @@ final class SimulatedEpochHost implements EpochHost {
                 world.context.cluster(),
                 configuration.membership(),
                 true,
-                Revisions.settings(configuration),
+                EpochSettings.of(configuration),
                 Configurations.limits(configuration, world.limits),
                 node.observe(configuration),
                 configuration.groups().stream()

@@ -4,6 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
@@ -126,7 +127,7 @@ final class Member {
                     known.cluster(),
                     configuration.membership(),
                     true,
-                    Revisions.settings(configuration),
+                    EpochSettings.of(configuration),
                     code.limits(configuration.settings()),
                     ServiceCode.protocol(configuration),
                     configuration.groups().stream()
