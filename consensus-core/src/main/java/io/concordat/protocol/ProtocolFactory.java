@@ -48,6 +48,11 @@ public interface ProtocolFactory {
         return ReplyRule.LEADER;
     }
 
+    /** When a replica in this role needs a turn, on a node with many groups. */
+    default TurnRule turnRule(Protocol.Role role) {
+        return TurnRule.TO_ELECT;
+    }
+
     /** Whether the protocol uses snapshots: marks them, compacts its log, and installs those of other members. */
     default boolean compacts() {
         return false;
@@ -109,6 +114,11 @@ public interface ProtocolFactory {
         @Override
         public ReplyRule replies() {
             return factory.replies();
+        }
+
+        @Override
+        public TurnRule turnRule(Protocol.Role role) {
+            return factory.turnRule(role);
         }
 
         @Override

@@ -72,7 +72,7 @@ public final class ReplicaHost implements AutoCloseable {
         this.groups = groups;
         this.writer = groups.node().writer();
         this.incarnations = groups.node().incarnations();
-        this.heartbeats = groups.node().shared().heartbeats();
+        this.heartbeats = groups.heartbeats();
         this.administration = new NodeAdministration(groups);
         this.space = new SpaceWatch(
                 setup.disk(), groups.node().readLoop(), setup.runtime().pool(), groups::diskSpace);

@@ -13,6 +13,7 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.protocol.TurnRule;
 import java.util.List;
 
 /** Makes PBFT available to a node under the name "pbft". Thread-safe. */
@@ -50,6 +51,12 @@ public final class PbftFactory implements ProtocolFactory {
     @Override
     public ProofRules proofs() {
         return new PbftProofs();
+    }
+
+    /** A learner, or a member that has lost its state, has work until it takes part. */
+    @Override
+    public TurnRule turnRule(Protocol.Role role) {
+        return role == Protocol.Role.PRIMARY || role == Protocol.Role.BACKUP ? TurnRule.TO_IDLE : TurnRule.TO_ELECT;
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.concordat.engine.internal.context;
 
+import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.log.RecordLog;
-import io.concordat.engine.internal.peers.PeerTraffic;
+import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ public final class GroupParts {
     public final Loop loop;
     public final Conditions conditions = new Conditions();
     public final GroupCounters counters = new GroupCounters();
-    public final PeerTraffic peers;
+    public final PeerOutput peers;
     public final KeptSnapshots snapshots;
     public final FirstEpochPeers firstPeers;
     public final StateStanding standing;
@@ -28,13 +29,13 @@ public final class GroupParts {
 
     private final Map<String, Loop> loops = new TreeMap<>();
 
-    public GroupParts(NodeParts node, OpenedGroup opened) {
+    public GroupParts(NodeParts node, OpenedGroup opened, PeerOutput peers) {
         this.node = node;
         this.id = opened.definition().id();
         this.name = opened.definition().name();
         this.log = opened.log().log();
         this.loop = node.shared().protocolLoop(id, "group-" + name);
-        this.peers = new PeerTraffic(node, opened.known());
+        this.peers = peers;
         this.standing = new StateStanding(node, id);
         this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
         this.snapshots =
@@ -67,6 +68,11 @@ public final class GroupParts {
 
     public void roleChanged() {
         roleListeners.forEach(Runnable::run);
+    }
+
+    /** What this group may hold for clients in the epoch of {@code setup}. */
+    public Budget pendingBudget(HostSetup setup) {
+        return node.shared().pending(setup);
     }
 
     /** Stops the whole node. Any thread, any number of times. */

@@ -37,12 +37,6 @@ public abstract class ReplicaLoop {
 
     public abstract void afterInputs();
 
-    /** Whether ticks are skipped: see {@code Quiescence}. On the loop. */
-    public abstract boolean asleep();
-
-    /** See {@code ElectionTurn}. On the loop. */
-    public abstract boolean waitsForTurn();
-
     /** An input has thrown this. The loop has stopped: nothing may continue with a broken invariant. */
     public abstract void failed(Throwable cause);
 

@@ -2,39 +2,26 @@ package io.concordat.engine.internal.context;
 
 import io.concordat.change.internal.EpochSettings;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.idle.ElectionTurns;
-import io.concordat.engine.internal.idle.SharedHeartbeats;
 import io.concordat.engine.internal.snapshot.PieceWindow;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/** Threads, memory and heartbeats that the groups of a node share, so that each costs little. Thread-safe. */
+/** Threads and memory that the groups of a node share, so that each costs little. Thread-safe. */
 public final class SharedByGroups {
     /** So many groups beside the first have threads of their own. Further ones use the same loops for protocols. */
     private static final int WITH_THREADS = 4;
 
-    public final ElectionTurns elections;
     final PieceWindow pieces = new PieceWindow();
-    /** The groups that neither rest nor wait for a turn. */
-    public final AtomicInteger busyGroups = new AtomicInteger();
-
     private final HostRuntime runtime;
-    private final SharedHeartbeats heartbeats;
+
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();
     private final TreeMap<Long, Budget> pendingByEpoch = new TreeMap<>();
 
-    public SharedByGroups(HostSetup setup, PeerIncarnations incarnations, int electionTurns) {
-        this.elections = new ElectionTurns(electionTurns);
-        this.runtime = setup.runtime();
-        this.heartbeats = new SharedHeartbeats(setup, incarnations);
-    }
-
-    public SharedHeartbeats heartbeats() {
-        return heartbeats;
+    public SharedByGroups(HostRuntime runtime) {
+        this.runtime = runtime;
     }
 
     synchronized Loop protocolLoop(int group, String name) {
@@ -48,7 +35,7 @@ public final class SharedByGroups {
     }
 
     /** What one group may hold for clients in the epoch of {@code setup}. */
-    public synchronized Budget pending(HostSetup setup) {
+    synchronized Budget pending(HostSetup setup) {
         long ofNode = EpochSettings.decode(setup.settings()).pendingOfNode();
         if (ofNode == 0) {
             return new Budget(setup.limits().pendingBytes());

@@ -20,7 +20,9 @@ import io.concordat.engine.internal.epoch.EpochExchange;
 import io.concordat.engine.internal.epoch.EpochLinks;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.idle.IdleGroups;
 import io.concordat.engine.internal.log.Watermark;
+import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.engine.internal.replica.CatchUpServer;
 import io.concordat.engine.internal.replica.Replica;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
@@ -56,6 +58,8 @@ public final class GroupHost {
     public final GroupParts parts;
     public final CurrentReplica current;
     public final EpochEntry entry;
+    private final PeerTraffic peers;
+    private final IdleGroups idle;
     private final Owner owner;
     private final Links links = new Links();
     private final EpochExchange exchange;
@@ -81,15 +85,17 @@ public final class GroupHost {
         void progressed();
     }
 
-    public GroupHost(NodeParts node, OpenedGroup opened, Owner owner) {
-        this.parts = new GroupParts(node, opened);
+    public GroupHost(NodeParts node, IdleGroups idle, OpenedGroup opened, Owner owner) {
+        this.peers = new PeerTraffic(node, opened.known());
+        this.parts = new GroupParts(node, opened, peers);
+        this.idle = idle;
         this.owner = owner;
         this.current = new CurrentReplica(parts);
         this.entry = new EpochEntry(parts, current, opened, new FromEntry());
         this.exchange = new EpochExchange(opened.known(), links, node.verifier(), this::learned);
         this.catchUp = new EpochCatchUp(parts, current, entry, links, this::post);
         this.server = new CatchUpServer(parts);
-        parts.peers.engineMessagesTo((from, epoch, message, taken) -> parts.loop.execute(() -> {
+        peers.engineMessagesTo((from, epoch, message, taken) -> parts.loop.execute(() -> {
             taken.run();
             guarded(() -> received(from, epoch, message));
         }));
@@ -104,7 +110,7 @@ public final class GroupHost {
 
     private Replica newReplica(ReplicaStart start) {
         parts.snapshots.server.limit(KeptSnapshots.rate(start.setup().settings()));
-        Replica replica = new Replica(new ReplicaContext(parts, start), start, new FromReplica());
+        Replica replica = new Replica(new ReplicaContext(parts, start), start, peers, idle, new FromReplica());
         ending = new EpochEnding(replica, links, exchange);
         return replica;
     }
@@ -157,7 +163,7 @@ public final class GroupHost {
         Replica replica = current.get();
         // All connected voters of a sleeping group are in its epoch. Other nodes announce their own.
         if (replica == null
-                || !replica.asleep()
+                || !replica.activity().skipsTicks()
                 || replica.context.history().epoch() < exchange.known().epoch()) {
             exchange.announce(parts.node.now());
         }
@@ -184,7 +190,7 @@ public final class GroupHost {
     }
 
     private void learned(EpochHistory known) {
-        parts.peers.know(known);
+        peers.know(known);
         if (known.configuration() != null) {
             noteRemoval(known);
             owner.learned(known);
@@ -324,7 +330,7 @@ public final class GroupHost {
 
     /** On an I/O thread. */
     public void received(int node, Lane lane, Frame frame, Flow flow) {
-        parts.peers.received(node, lane, frame, flow);
+        peers.received(node, lane, frame, flow);
     }
 
     /** On an I/O thread, in order per connection. */
@@ -349,7 +355,7 @@ public final class GroupHost {
     /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
     public void stop(ErrorCode code, String reason, Runnable then) {
         stopped = true;
-        parts.peers.stop();
+        peers.stop();
         parts.snapshots.store.checkpoints().stop();
         Replica replica = current.get();
         if (replica == null) {
@@ -422,7 +428,7 @@ public final class GroupHost {
     private final class Links implements EpochLinks {
         @Override
         public void send(int to, Message message) {
-            parts.peers.send(to, message);
+            peers.send(to, message);
         }
 
         @Override
@@ -433,7 +439,7 @@ public final class GroupHost {
         @Override
         public void forged(int node, String what) {
             parts.node.setup().facts().refused(node, "forged");
-            parts.peers.byzantine(new Effect.ReportByzantine(node, "sends " + what));
+            peers.byzantine(new Effect.ReportByzantine(node, "sends " + what));
         }
     }
 }

@@ -14,6 +14,8 @@ import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.group.NoReplica;
+import io.concordat.engine.internal.idle.IdleGroups;
+import io.concordat.engine.internal.idle.SharedHeartbeats;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostedGroups {
     private final NodeParts node;
+    private final IdleGroups idle;
     private final GroupOpener opener;
     private final SortedMap<Integer, GroupHost> groups = new ConcurrentSkipListMap<>();
     private final GroupHost.Owner owner = new FromGroups();
@@ -57,8 +60,9 @@ public final class HostedGroups {
     private boolean closed; // under this
     private long settled; // under this
 
-    private HostedGroups(NodeParts node, GroupOpener opener, List<OpenedGroup> opened) {
+    private HostedGroups(NodeParts node, IdleGroups idle, GroupOpener opener, List<OpenedGroup> opened) {
         this.node = node;
+        this.idle = idle;
         this.opener = opener;
         this.newest = node.setup();
         EpochHistory stored = opened.get(0).known();
@@ -70,7 +74,7 @@ public final class HostedGroups {
         if (stored.epoch() > beside.epoch()) {
             node.epochs().learned(stored);
         }
-        opened.forEach(group -> groups.put(group.definition().id(), new GroupHost(node, group, owner)));
+        opened.forEach(group -> groups.put(group.definition().id(), new GroupHost(node, idle, group, owner)));
     }
 
     /** Opens every group's log and state. Blocks. {@code failed} stops the node; any thread, any number of times. */
@@ -100,8 +104,9 @@ public final class HostedGroups {
                         readLoop,
                         incarnations,
                         new CryptoCounters(),
-                        new SharedByGroups(setup, incarnations, epochs.electionTurns()),
+                        new SharedByGroups(runtime),
                         failed),
+                new IdleGroups(setup, incarnations, epochs.electionTurns()),
                 opener,
                 opened);
     }
@@ -113,6 +118,10 @@ public final class HostedGroups {
 
     public NodeParts node() {
         return node;
+    }
+
+    public SharedHeartbeats heartbeats() {
+        return idle.heartbeats();
     }
 
     /** By their numbers. */
@@ -210,7 +219,7 @@ public final class HostedGroups {
         if (closed) {
             return recorded;
         }
-        GroupHost group = new GroupHost(node, opened, owner);
+        GroupHost group = new GroupHost(node, idle, opened, owner);
         groups.put(opened.definition().id(), group);
         group.diskSpace(diskFull);
         RecordLog log = opened.log().log();

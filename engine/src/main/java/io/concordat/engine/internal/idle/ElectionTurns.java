@@ -8,7 +8,7 @@ import java.util.Map;
  * Lets only some groups of a node look for a leader at a time. If a thousand did, their timers and votes would take all
  * CPU, and no election would end. A replica is known by the task that tells it of its turn. Thread-safe.
  */
-public final class ElectionTurns {
+final class ElectionTurns {
     /** The sum of the weights of the replicas that have a turn. */
     private final int atOnce;
 
@@ -19,7 +19,7 @@ public final class ElectionTurns {
     private final Map<Runnable, Integer> waiting = new LinkedHashMap<>();
     private int used;
 
-    public ElectionTurns(int atOnce) {
+    ElectionTurns(int atOnce) {
         this.atOnce = atOnce;
         this.withThoseAhead = 4 * atOnce;
     }

@@ -36,12 +36,17 @@ public final class Quiescence {
      * @param unoccupied whether the engine has no work for this replica
      * @param wake must lead to a call of {@link #permitsSleep} on the loop; any thread
      */
-    public Quiescence(ReplicaContext context, Protocol protocol, BooleanSupplier unoccupied, Runnable wake) {
+    public Quiescence(
+            ReplicaContext context,
+            SharedHeartbeats heartbeats,
+            Protocol protocol,
+            BooleanSupplier unoccupied,
+            Runnable wake) {
         this.context = context;
         this.protocol = protocol;
         this.unoccupied = unoccupied;
         this.wake = wake;
-        this.heartbeats = context.parts().node.shared().heartbeats();
+        this.heartbeats = heartbeats;
     }
 
     /** Before a step: gives the protocol the shared heartbeats that it has missed. Returns whether it has slept. */

@@ -2,15 +2,16 @@ package io.concordat.engine.internal.idle;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.protocol.Protocol;
+import io.concordat.protocol.TurnRule;
 import io.concordat.runtime.HostRuntime.Loop;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import io.concordat.runtime.Invariant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times the ticks of a replica: every 10 ms while it is busy, about once per heartbeat while it rests, and rarely
- * while it sleeps. It gets none while it waits for its {@link ElectionTurn}. Confined to the loop once started.
+ * Times the ticks of a replica by its {@link Activity}, and changes that. Confined to the loop once started.
  */
 public final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
@@ -29,46 +30,51 @@ public final class Ticker {
     private final GroupParts parts;
     private final Protocol protocol;
     private final Quiescence quiescence;
-    /** Whether a request waits. */
-    private final BooleanSupplier askedFor;
-
-    private final LongConsumer tick;
-
+    private final Owner owner;
+    private final IdleGroups groups;
     private final ElectionTurn turn;
+    private volatile Activity activity = Activity.WAKING;
     private volatile long due;
-    private volatile boolean stopped;
     private long busyUntil;
     private long deadline = Long.MAX_VALUE;
-    private boolean asleep;
-    private boolean countsAsBusy;
-    private boolean servedBeforeWait;
-    private volatile boolean waiting;
-    /** Not null while the next tick is a late one. */
-    private Loop.@Nullable Timer resting;
+
+    /** While {@link Activity#QUEUED}: the replica has kept a leader with which the group could commit. */
+    private boolean queuedWithLeader;
+
+    /** The next tick, from the second on. */
+    private Loop.@Nullable Timer next;
 
     private Loop.@Nullable Timer deadlineWatch;
 
-    /** Starts nothing. {@code tick} is given the time at which it was due, and must lead to {@link #ticked}. */
-    public Ticker(
-            GroupParts parts, Protocol protocol, Quiescence quiescence, BooleanSupplier askedFor, LongConsumer tick) {
-        this.parts = parts;
+    /** The replica. */
+    public interface Owner {
+        /** Whether a request waits. */
+        boolean isAskedFor();
+
+        /** Must lead to {@link #ticked}. {@code due}: when the tick was due. */
+        void tick(long due);
+    }
+
+    /** Starts nothing. */
+    public Ticker(ReplicaContext context, IdleGroups groups, Protocol protocol, Quiescence quiescence, Owner owner) {
+        this.parts = context.parts();
+        this.groups = groups;
         this.protocol = protocol;
         this.quiescence = quiescence;
-        this.askedFor = askedFor;
-        this.tick = tick;
-        this.turn = new ElectionTurn(parts.node.shared().elections, () -> parts.loop.execute(this::check));
+        this.owner = owner;
+        this.turn = new ElectionTurn(
+                groups.turns, context.setup().protocol()::turnRule, () -> parts.loop.execute(this::check));
         this.busyUntil = parts.node.now() + (parts.rests() ? 0 : BUSY_NANOS);
     }
 
     /** Any thread. */
     public void start() {
-        schedule(TICK_NANOS);
+        due = parts.node.now() + TICK_NANOS;
+        parts.loop.schedule(TICK_NANOS, this::run);
     }
 
     public void stop() {
-        stopped = true;
-        asleep = false;
-        countAsBusy(false);
+        become(Activity.STOPPED);
         quiescence.withdraw();
         turn.release();
     }
@@ -81,7 +87,7 @@ public final class Ticker {
     /** A client has asked for this group, which has no leader. Any thread. */
     public void demanded() {
         turn.demanded(parts.node.now());
-        if (waiting) {
+        if (activity == Activity.QUEUED) {
             parts.loop.execute(this::check);
         }
     }
@@ -89,25 +95,25 @@ public final class Ticker {
     /** The cluster time of the next timer of the state machine or of a session. It keeps its precision. */
     public void deadline(long clusterNanos) {
         deadline = clusterNanos;
-        if (waiting) {
+        if (activity == Activity.QUEUED) {
             watchDeadline();
         }
     }
 
     /** A message of a peer has been stepped. */
     public void heard(long now) {
-        if (waiting && !stopped) {
+        if (activity == Activity.QUEUED) {
             turn.peerIsAwake(now, protocol.status());
         }
     }
 
-    /** Also while it waits for its turn. */
-    public boolean asleep() {
-        return asleep || waiting;
+    public Activity activity() {
+        return activity;
     }
 
-    public boolean waitsForTurn() {
-        return waiting;
+    /** See {@link GroupParts#untilNext}. */
+    public long untilNext(long periodNanos) {
+        return parts.untilNext(periodNanos);
     }
 
     public void ticked(long now) {
@@ -118,33 +124,31 @@ public final class Ticker {
         }
     }
 
-    /** After events: ends a rest or a sleep that they have disturbed, or begins a sleep. */
+    /** After events: ends a wait, a rest or a sleep that they have disturbed, or begins a sleep. */
     public void check() {
-        if (waiting && !stopped && mayTick()) {
-            waiting = false;
+        if (activity == Activity.QUEUED && mayTick()) {
+            become(Activity.WAKING);
             excuseSilentPeers();
             schedule(0);
         }
-        if (resting == null) {
+        if (activity != Activity.RESTING && activity != Activity.ASLEEP) {
             return;
         }
         long rest = rest();
         boolean sleeps = rest > 0 && quiescence.permitsSleep();
-        if (sleeps && !asleep) {
+        if (sleeps && activity == Activity.RESTING) {
+            become(Activity.ASLEEP);
             turn.slept();
-            resting.cancel();
-            resting = schedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
-        } else if (rest == 0 || (asleep && !sleeps)) {
-            resting.cancel();
-            resting = null;
-            schedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
+            reschedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
+        } else if (rest == 0 || (!sleeps && activity == Activity.ASLEEP)) {
+            become(Activity.WAKING);
+            reschedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
         }
-        asleep = sleeps;
     }
 
     /** The peers have waited for their turns too, and need a moment to answer the first beat. */
     private void excuseSilentPeers() {
-        if (servedBeforeWait) {
+        if (queuedWithLeader) {
             parts.node.incarnations().connected().forEach(node -> protocol.heardFrom(node, parts.node.now()));
         }
     }
@@ -154,7 +158,7 @@ public final class Ticker {
     }
 
     private boolean hasNoWork() {
-        return parts.node.now() - busyUntil >= 0 && untilDeadline() > NEAR_NANOS && !askedFor.getAsBoolean();
+        return parts.node.now() - busyUntil >= 0 && untilDeadline() > NEAR_NANOS && !owner.isAskedFor();
     }
 
     private long rest() {
@@ -167,35 +171,38 @@ public final class Ticker {
     }
 
     private void run() {
-        resting = null;
-        asleep = false;
-        waiting = !stopped && !mayTick();
-        if (waiting) {
-            countAsBusy(false);
-            servedBeforeWait = ElectionTurn.isPbft(protocol.status()) && !parts.conditions.holds(Condition.NO_QUORUM);
+        if (activity == Activity.STOPPED) {
+            return;
+        }
+        if (!mayTick()) {
+            become(Activity.QUEUED);
+            queuedWithLeader =
+                    turn.rule(protocol.status()) == TurnRule.TO_IDLE && !parts.conditions.holds(Condition.NO_QUORUM);
             watchDeadline();
+            return;
         }
-        if (!stopped && !waiting) {
-            long rest = rest();
-            countAsBusy(rest == 0);
-            int busyGroups = parts.node.shared().busyGroups.get();
-            protocol.busyGroups(busyGroups);
-            tick.accept(due);
-            Loop.Timer next = schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
-            resting = rest == 0 ? null : next;
-        }
+        long rest = rest();
+        become(rest == 0 ? Activity.BUSY : Activity.RESTING);
+        int busyGroups = groups.busyGroups.get();
+        protocol.busyGroups(busyGroups);
+        owner.tick(due);
+        schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
     }
 
-    private void countAsBusy(boolean busy) {
-        if (busy != countsAsBusy) {
-            countsAsBusy = busy;
-            parts.node.shared().busyGroups.addAndGet(busy ? 1 : -1);
+    private void become(Activity other) {
+        Activity before = activity;
+        if (!before.mayBecome(other)) {
+            throw new Invariant.Violation("a replica that is " + before + " cannot become " + other);
+        }
+        activity = other;
+        if ((before == Activity.BUSY) != (other == Activity.BUSY)) {
+            groups.busyGroups.addAndGet(other == Activity.BUSY ? 1 : -1);
         }
     }
 
     private long busyTickNanos(int busyGroups) {
         long joined = Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS;
-        if (joined <= TICK_NANOS || !parts.rests() || !ElectionTurn.isPbft(protocol.status())) {
+        if (joined <= TICK_NANOS || !parts.rests() || turn.rule(protocol.status()) != TurnRule.TO_IDLE) {
             return TICK_NANOS;
         }
         long untilDeadline = untilDeadline();
@@ -211,14 +218,19 @@ public final class Ticker {
                 ? null
                 : parts.loop.schedule(Math.min(LONGEST_SLEEP_NANOS, untilDeadline() - NEAR_NANOS), () -> {
                     check();
-                    if (waiting && !stopped) {
+                    if (activity == Activity.QUEUED) {
                         watchDeadline();
                     }
                 });
     }
 
-    private Loop.Timer schedule(long delayNanos) {
+    private void reschedule(long delayNanos) {
+        Objects.requireNonNull(next).cancel();
+        schedule(delayNanos);
+    }
+
+    private void schedule(long delayNanos) {
         due = parts.node.now() + delayNanos;
-        return parts.loop.schedule(delayNanos, this::run);
+        next = parts.loop.schedule(delayNanos, this::run);
     }
 }

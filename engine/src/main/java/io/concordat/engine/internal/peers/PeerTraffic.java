@@ -12,6 +12,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.context.VerificationLane;
 import io.concordat.engine.internal.context.VerificationLane.SenderGuard;
 import io.concordat.engine.internal.context.VerificationLane.SerialExecutor;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * on is synced. Order is kept within a queue only, so that a heartbeat never waits for a sync. Messages are signed on
  * the connection's I/O thread, or in the pool under backlog; held ones are signed while the disk is still busy.
  */
-public final class PeerTraffic {
+public final class PeerTraffic implements PeerOutput {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTraffic.class);
 
     private final NodeParts node;
@@ -282,6 +283,7 @@ public final class PeerTraffic {
     }
 
     /** Sends a message of the engine. On the loop. */
+    @Override
     public void send(int to, Message message) {
         EpochHistory history = known;
         boolean signs = message.signed() && setup.signing();
@@ -322,6 +324,7 @@ public final class PeerTraffic {
     }
 
     /** This write and all before it are synced. On the log writer's loop: held messages leave from there. */
+    @Override
     public void durable(long ioSeq) {
         durable = ioSeq;
         allQueues.forEach(SendQueue::pump);
@@ -330,6 +333,7 @@ public final class PeerTraffic {
     /**
      * Drops everything that waits, and sends nothing more: after a failed write nothing may be promised. Any thread.
      */
+    @Override
     public void stop() {
         stopped = true;
         allQueues.forEach(SendQueue::pump);

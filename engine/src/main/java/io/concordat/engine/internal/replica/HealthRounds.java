@@ -1,8 +1,9 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.engine.internal.apply.Applier;
-import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.idle.Activity;
+import io.concordat.engine.internal.idle.Ticker;
 import io.concordat.protocol.AdminRequest;
 
 /**
@@ -13,16 +14,17 @@ final class HealthRounds {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     private final ReplicaLoop replica;
-    private final GroupParts parts;
+    private final Ticker ticker;
+
     private final Applier applier;
     private final AdminRequests admin;
 
     private final Runnable compare;
     private long secondsLedBlocked;
 
-    HealthRounds(ReplicaLoop replica, GroupParts parts, Applier applier, AdminRequests admin, Runnable compare) {
+    HealthRounds(ReplicaLoop replica, Ticker ticker, Applier applier, AdminRequests admin, Runnable compare) {
         this.replica = replica;
-        this.parts = parts;
+        this.ticker = ticker;
         this.applier = applier;
         this.admin = admin;
 
@@ -38,11 +40,12 @@ final class HealthRounds {
         if (replica.stopped) {
             return;
         }
-        boolean skips = replica.waitsForTurn() || (replica.asleep() && applier.divergence.skipsRound());
+        Activity activity = ticker.activity();
+        boolean skips = activity == Activity.QUEUED || (activity == Activity.ASLEEP && applier.divergence.skipsRound());
         if (!skips || applier.blocking.executionBlocked()) {
             replica.post(this::round);
         }
-        replica.loop.schedule(parts.untilNext(SECOND_NANOS), this::due);
+        replica.loop.schedule(ticker.untilNext(SECOND_NANOS), this::due);
     }
 
     private void round() {

@@ -22,6 +22,8 @@ import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.Learner;
+import io.concordat.engine.internal.idle.Activity;
+import io.concordat.engine.internal.idle.IdleGroups;
 import io.concordat.engine.internal.idle.Quiescence;
 import io.concordat.engine.internal.idle.Ticker;
 import io.concordat.engine.internal.intake.Admission;
@@ -130,7 +132,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     /** Starts the protocol; {@link #start} starts the clock. */
-    public Replica(ReplicaContext context, ReplicaStart start, Listener listener) {
+    public Replica(ReplicaContext context, ReplicaStart start, PeerTraffic peers, IdleGroups idle, Listener listener) {
         super(context.parts().loop);
         HostSetup setup = context.setup();
         this.context = context;
@@ -144,13 +146,13 @@ public final class Replica extends ReplicaLoop {
                         setup.protocol().proofs(),
                         context.parts().node.verifier());
         this.now = clock.monotonicNanos();
-        this.quiescence = new Quiescence(context, protocol, this::unoccupied, () -> post(() -> {}));
-        this.ticker = new Ticker(context.parts(), protocol, quiescence, this::isAskedFor, this::tick);
+        this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
+        this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());
         this.status = protocol.status();
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
         this.stateLoss = new StateLossMonitor(context, protocol);
-        this.backpressure = new Backpressure(
-                context.limits(), context.parts().node.shared().pending(setup), context.parts().counters);
+        this.backpressure =
+                new Backpressure(context.limits(), context.parts().pendingBudget(setup), context.parts().counters);
         PendingBundles pending = new PendingBundles(context.frames(), context.limits(), backpressure);
         this.reads = new PendingReads(context.frames(), backpressure);
         this.applier = new Applier(context, start, pending.routes(), new FromApplier());
@@ -166,7 +168,7 @@ public final class Replica extends ReplicaLoop {
                 setup.genesis(),
                 context.history().configuration(),
                 context.parts().node.verifier());
-        this.peers = context.parts().peers;
+        this.peers = peers;
         this.traffic = traffic(keys);
         this.snapshots = new ReplicaSnapshots(
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
@@ -258,7 +260,7 @@ public final class Replica extends ReplicaLoop {
         peers.open(traffic);
         applier.start();
         ticker.start();
-        new HealthRounds(this, context.parts(), applier, admin, this::compareStates).start();
+        new HealthRounds(this, ticker, applier, admin, this::compareStates).start();
     }
 
     private void compareStates() {
@@ -481,27 +483,8 @@ public final class Replica extends ReplicaLoop {
                 && conditions().all().isEmpty();
     }
 
-    @Override
-    public boolean asleep() {
-        return ticker.asleep();
-    }
-
-    @Override
-    public boolean waitsForTurn() {
-        return ticker.waitsForTurn();
-    }
-
-    private void tick(long due) {
-        post(() -> {
-            applier.pauses.since(due);
-            protocol.keepLogAfter(listener.neededAfter());
-            step(new Event.Tick());
-            context.writer().flush();
-            gate.releaseIfRoom();
-            batcher.tick(now);
-            refreshStatus();
-            ticker.ticked(now);
-        });
+    public Activity activity() {
+        return ticker.activity();
     }
 
     @Override
@@ -732,6 +715,27 @@ public final class Replica extends ReplicaLoop {
         @Override
         public void on(Effect.Fatal effect) {
             context.fail(effect.reason());
+        }
+    }
+
+    private final class FromTicker implements Ticker.Owner {
+        @Override
+        public boolean isAskedFor() {
+            return Replica.this.isAskedFor();
+        }
+
+        @Override
+        public void tick(long due) {
+            post(() -> {
+                applier.pauses.since(due);
+                protocol.keepLogAfter(listener.neededAfter());
+                step(new Event.Tick());
+                context.writer().flush();
+                gate.releaseIfRoom();
+                batcher.tick(now);
+                refreshStatus();
+                ticker.ticked(now);
+            });
         }
     }
 

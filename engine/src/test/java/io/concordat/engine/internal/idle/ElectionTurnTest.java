@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.protocol.Protocol;
+import io.concordat.protocol.TurnRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,8 +19,12 @@ class ElectionTurnTest {
     private final ElectionTurns turns = new ElectionTurns(FIRST_WAITING);
     private final List<Integer> granted = new ArrayList<>();
     private final List<ElectionTurn> replicas = IntStream.range(0, FIRST_WAITING + 2)
-            .mapToObj(number -> new ElectionTurn(turns, () -> granted.add(number)))
+            .mapToObj(number -> new ElectionTurn(turns, ElectionTurnTest::rule, () -> granted.add(number)))
             .toList();
+
+    private static TurnRule rule(Protocol.Role role) {
+        return role == Protocol.Role.BACKUP ? TurnRule.TO_IDLE : TurnRule.TO_ELECT;
+    }
 
     private boolean ticks(int replica, long seconds, int leader) {
         Protocol.Status status = new Protocol.Status(Protocol.Role.FOLLOWER, 1, leader, 0, 1, Hash.ZERO, 1, "", false);

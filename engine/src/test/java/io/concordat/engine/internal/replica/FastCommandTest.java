@@ -32,6 +32,7 @@ import io.concordat.engine.internal.intake.Backpressure;
 import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingReads;
+import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -86,9 +87,10 @@ class FastCommandTest {
                     stage.newLoop("read"),
                     null,
                     new CryptoCounters(),
-                    new SharedByGroups(setup, null, 1),
+                    new SharedByGroups(setup.runtime()),
                     reason -> {});
-            ReplicaContext home = new ReplicaContext(new GroupParts(node, opened), opened.start());
+            ReplicaContext home = new ReplicaContext(
+                    new GroupParts(node, opened, new PeerTraffic(node, opened.known())), opened.start());
             machines.clear();
             return new Applier(home, opened.start(), new Routes(Limits.DEFAULTS), new Unheard());
         } catch (StartRefused e) {

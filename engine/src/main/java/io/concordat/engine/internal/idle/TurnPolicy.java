@@ -1,0 +1,16 @@
+package io.concordat.engine.internal.idle;
+
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.TurnRule;
+
+/** How one replica follows a {@link TurnRule}: when it takes a turn, and how long it keeps it. Confined to the loop. */
+interface TurnPolicy {
+    /** Whether the replica may tick. Otherwise it is in the queue. {@code idle}: it has no work. */
+    boolean permits(long now, Protocol.Status status, boolean idle);
+
+    /** A message of a peer has arrived while the replica is in the queue. */
+    default void peerIsAwake(long now) {}
+
+    /** The replica has a leader and no work, and still has no state in which it could sleep, as with leases. */
+    default void cannotSleep(long now) {}
+}
