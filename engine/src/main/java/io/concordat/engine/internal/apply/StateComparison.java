@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.apply;
 
-import io.concordat.engine.internal.context.Fingerprint;
 import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

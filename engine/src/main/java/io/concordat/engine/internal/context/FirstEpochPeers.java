@@ -5,6 +5,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.epoch.EpochLinks;
 import io.concordat.engine.internal.execution.ExecutionRules;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -54,7 +55,7 @@ public final class FirstEpochPeers {
     /** Sends the rules of this node to all connected peers. */
     public void announce(EpochLinks links) {
         if (own != null) {
-            links.connected().forEach(peer -> links.send(peer, own.toMessage()));
+            links.connected().forEach(peer -> links.send(peer, own));
         }
     }
 

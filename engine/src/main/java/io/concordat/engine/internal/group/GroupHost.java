@@ -9,7 +9,6 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.config.Membership;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.Conditions;
-import io.concordat.engine.internal.context.Fingerprint;
 import io.concordat.engine.internal.context.GroupParts;
 import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.NodeParts;
@@ -25,6 +24,7 @@ import io.concordat.engine.internal.log.Watermark;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.engine.internal.replica.CatchUpServer;
 import io.concordat.engine.internal.replica.Replica;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
@@ -219,7 +219,6 @@ public final class GroupHost {
     /** {@code epoch} is that of the envelope. */
     private void received(int from, long epoch, Message message) {
         Replica replica = current.get();
-        Fingerprint fingerprint = message instanceof SnapshotMessage.Absent absent ? Fingerprint.in(absent) : null;
         if (message instanceof EpochMessage.Known theirs) {
             exchange.received(from, theirs, parts.node.now());
         } else if (message instanceof EpochMessage.Epochs theirs) {
@@ -230,7 +229,9 @@ public final class GroupHost {
             }
         } else if (message instanceof SnapshotMessage.Ask ask) {
             asked(from, ask, replica);
-        } else if (fingerprint != null && fingerprint.part() == Fingerprint.FIRST_RULES) {
+        } else if (message instanceof SnapshotMessage.AskForNew) {
+            current.ifPresent(now -> now.snapshotFor(from));
+        } else if (message instanceof Fingerprint fingerprint && fingerprint.part() == Fingerprint.FIRST_RULES) {
             parts.firstPeers.received(from, fingerprint);
         } else if (message instanceof EpochMessage.FetchEntries fetch) {
             current.ifPresent(now -> server.fetch(from, fetch.index(), now.served()));
@@ -245,9 +246,7 @@ public final class GroupHost {
     }
 
     private void asked(int from, SnapshotMessage.Ask ask, @Nullable Replica replica) {
-        if (ask.isForNew()) {
-            current.ifPresent(now -> now.snapshotFor(from));
-        } else if (replica == null ? parts.standing.vouchesFor(ask.index()) : replica.offers(ask.index())) {
+        if (replica == null ? parts.standing.vouchesFor(ask.index()) : replica.offers(ask.index())) {
             parts.snapshots.server.asked(from, ask);
         } else {
             links.send(from, new SnapshotMessage.Absent(ask.index(), ask.manifest(), ask.number()));

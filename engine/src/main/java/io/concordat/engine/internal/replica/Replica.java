@@ -36,6 +36,7 @@ import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.peers.PeerTraffic;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
@@ -266,7 +267,7 @@ public final class Replica extends ReplicaLoop {
     private void compareStates() {
         outvoted.round();
         applier.divergence.round(
-                (to, own) -> peers.send(traffic, to, own.toMessage(), 0),
+                (to, own) -> peers.send(traffic, to, own, 0),
                 context.parts().standing.outvoted());
     }
 
@@ -381,9 +382,13 @@ public final class Replica extends ReplicaLoop {
         }
         if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
             post(() -> {
-                piece.accept(sender, snapshots);
-                repair.received(sender, piece);
-                if (piece instanceof SnapshotMessage.Absent) {
+                if (piece instanceof Fingerprint theirs) {
+                    applier.divergence.received(sender, theirs);
+                } else {
+                    snapshots.received(sender, piece);
+                    repair.received(sender, piece);
+                }
+                if (piece instanceof Fingerprint || piece instanceof SnapshotMessage.Absent) {
                     outvoted.check();
                 }
             });

@@ -3,7 +3,6 @@ package io.concordat.engine.internal.replica;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.apply.Applier;
-import io.concordat.engine.internal.context.Fingerprint;
 import io.concordat.engine.internal.context.KeptSnapshots;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
@@ -34,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Installs, serves and removes a replica's snapshots, as the protocol asks for it. Confined to the loop. */
-final class ReplicaSnapshots implements SnapshotMessage.Visitor {
+final class ReplicaSnapshots {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSnapshots.class);
     private static final long ROOT_WAIT_NANOS = 60_000_000_000L;
@@ -80,35 +79,15 @@ final class ReplicaSnapshots implements SnapshotMessage.Visitor {
         this.membersAreTrusted = !context.everyMember();
     }
 
-    @Override
-    public void on(int sender, SnapshotMessage.Ask ask) {
-        server.asked(sender, ask);
-    }
-
-    @Override
-    public void on(int sender, SnapshotMessage.Taken taken) {
-        if (!membersAreTrusted) {
-            // Checkpoints compare the states. One member alone must not raise the alarm.
-            return;
-        }
-        // It reads the list of snapshots, which waits for the disk while old ones are removed.
-        pool.execute(() -> server.compare(sender, taken));
-    }
-
-    @Override
-    public void on(int sender, SnapshotMessage.Piece piece) {
-        if (fetch != null) {
-            fetch.received(sender, piece);
-        }
-    }
-
-    @Override
-    public void on(int sender, SnapshotMessage.Absent absent) {
-        Fingerprint theirs = Fingerprint.in(absent);
-        if (theirs != null) {
-            applier.divergence.received(sender, theirs);
+    void received(int sender, SnapshotMessage message) {
+        if (message instanceof SnapshotMessage.Taken taken) {
+            // Without trust, checkpoints compare the states. One member alone must not raise the alarm.
+            if (membersAreTrusted) {
+                // It reads the list of snapshots, which waits for the disk while old ones are removed.
+                pool.execute(() -> server.compare(sender, taken));
+            }
         } else if (fetch != null) {
-            fetch.received(sender, absent);
+            fetch.received(sender, message);
         }
     }
 

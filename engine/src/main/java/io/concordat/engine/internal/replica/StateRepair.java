@@ -78,7 +78,7 @@ final class StateRepair {
                             .peers
                             .send(
                                     voter,
-                                    SnapshotMessage.Ask.forNew(
+                                    new SnapshotMessage.AskForNew(
                                             context.parts().standing.differsAt()));
                 }
             }

@@ -15,7 +15,13 @@ import java.util.List;
  * What replicas say to each other to move a snapshot: the receiver pulls. Nothing here is a promise and nothing is
  * signed; the signed announcement of the snapshot holds the manifest's hash, and the manifest every chunk's.
  */
-public sealed interface SnapshotMessage extends Message {
+public sealed interface SnapshotMessage extends Message
+        permits SnapshotMessage.Ask,
+                SnapshotMessage.AskForNew,
+                SnapshotMessage.Piece,
+                SnapshotMessage.Taken,
+                SnapshotMessage.Absent,
+                Fingerprint {
     /** The snapshot's index. */
     @Override
     long index();
@@ -50,26 +56,31 @@ public sealed interface SnapshotMessage extends Message {
 
     /** Asks for the manifest, or for one chunk. */
     record Ask(long index, Hash manifest, int number) implements SnapshotMessage {
-        /**
-         * Asks for a snapshot at {@code index} or later that does not exist yet, and so has no hash. Release 0.3
-         * answers that it is absent.
-         */
-        public static Ask forNew(long index) {
-            return new Ask(index, Hash.ZERO, -1);
-        }
 
-        public boolean isForNew() {
-            return manifest.equals(Hash.ZERO);
+        @Override
+        public int kind() {
+            return SnapshotCodec.ASK;
         }
+    }
 
+    /**
+     * Asks for a snapshot at {@code index} or later that does not exist yet. It travels as an {@link Ask} for a
+     * manifest whose hash is zero, so release 0.3 answers that it is absent.
+     */
+    record AskForNew(long index) implements SnapshotMessage {
         @Override
         public int kind() {
             return SnapshotCodec.ASK;
         }
 
         @Override
-        public void accept(int sender, Visitor visitor) {
-            visitor.on(sender, this);
+        public Hash manifest() {
+            return Hash.ZERO;
+        }
+
+        @Override
+        public int number() {
+            return -1;
         }
     }
 
@@ -83,11 +94,6 @@ public sealed interface SnapshotMessage extends Message {
         @Override
         public List<Bytes> payload() {
             return List.of(content);
-        }
-
-        @Override
-        public void accept(int sender, Visitor visitor) {
-            visitor.on(sender, this);
         }
     }
 
@@ -105,11 +111,6 @@ public sealed interface SnapshotMessage extends Message {
         public int number() {
             return 0;
         }
-
-        @Override
-        public void accept(int sender, Visitor visitor) {
-            visitor.on(sender, this);
-        }
     }
 
     /** The sender does not have what was asked for. */
@@ -118,24 +119,6 @@ public sealed interface SnapshotMessage extends Message {
         public int kind() {
             return SnapshotCodec.ABSENT;
         }
-
-        @Override
-        public void accept(int sender, Visitor visitor) {
-            visitor.on(sender, this);
-        }
-    }
-
-    void accept(int sender, Visitor visitor);
-
-    /** Has no default methods, so that a new message does not compile until it is handled. */
-    interface Visitor {
-        void on(int sender, Ask message);
-
-        void on(int sender, Piece message);
-
-        void on(int sender, Taken message);
-
-        void on(int sender, Absent message);
     }
 
     /** Decodes snapshot messages; all other kinds go to the protocol's own codec. Stateless. */
@@ -176,9 +159,12 @@ public sealed interface SnapshotMessage extends Message {
             }
             return switch (kind) {
                 case TAKEN -> new Taken(index, manifest);
-                case ASK -> new Ask(index, manifest, number);
+                case ASK -> manifest.equals(Hash.ZERO) ? new AskForNew(index) : new Ask(index, manifest, number);
                 case PIECE -> new Piece(index, manifest, number, payload);
-                default -> new Absent(index, manifest, number);
+                default -> {
+                    Fingerprint fingerprint = Fingerprint.in(index, manifest, number);
+                    yield fingerprint == null ? new Absent(index, manifest, number) : fingerprint;
+                }
             };
         }
     }

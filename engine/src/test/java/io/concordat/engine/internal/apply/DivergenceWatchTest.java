@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Condition;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.config.Limits;
+import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.internal.context.Conditions;
-import io.concordat.engine.internal.context.Fingerprint;
+import io.concordat.engine.internal.epoch.EpochCodec;
+import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.Absent;
+import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -48,11 +54,27 @@ class DivergenceWatchTest {
         }
     }
 
+    private static Message sent(Message message) {
+        try {
+            return new SnapshotCodec(new EpochCodec())
+                    .decode(new Message.Codec.Input(
+                            null,
+                            message.kind(),
+                            message.term(),
+                            message.index(),
+                            message.body(),
+                            Bytes.EMPTY,
+                            Limits.DEFAULTS));
+        } catch (MalformedException | BadSignatureException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     private String after(int rounds) {
         for (int i = 0; i < rounds * members.size(); i++) {
             int from = i % members.size();
             members.get(from)
-                    .round((to, own) -> members.get(to - 1).received(from + 1, Fingerprint.in(own.toMessage())), false);
+                    .round((to, own) -> members.get(to - 1).received(from + 1, (Fingerprint) sent(own)), false);
         }
         return conditions.stream()
                 .map(c -> c.holds(Condition.STATES_DIFFER) ? "!" : ".")
@@ -186,7 +208,8 @@ class DivergenceWatchTest {
 
     @Test
     void anAnswerAboutASnapshotIsNoFingerprint() {
-        assertThat(Fingerprint.in(new Absent(1, Hash.of(Bytes.EMPTY), 0))).isNull();
+        Absent absent = new Absent(1, Hash.of(Bytes.EMPTY), 0);
+        assertThat(sent(absent)).isEqualTo(absent);
     }
 
     @Test
