@@ -8,7 +8,6 @@ import io.concordat.change.internal.Handover;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.GroupCounters;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -24,14 +23,11 @@ import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
-import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
-import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
-import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -39,11 +35,8 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.Invariant;
-import io.concordat.transport.Frame;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -52,30 +45,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes committed batches on a loop of its own and answers clients from there. Queries and requests for the state
- * wait here for their index. Methods without another note are for any thread.
+ * Executes committed batches on a loop of its own, and owns the state there. {@link CommandReplies}, {@link
+ * QueryAnswers} and {@link AwaitedStates} answer from that loop. Methods without another note are for any thread.
  */
 public final class Applier {
     /** How long to wait for a snapshot that is being written, before looking again. */
     private static final long BUSY_NANOS = 50_000_000;
 
-    private static final int HEADER_BYTES = 16 << 10;
     private static final long REFRESH_NANOS = 1_000_000_000;
     private static final long IDLE_REFRESH_NANOS = 30 * REFRESH_NANOS;
 
     /** Fewer are executed where they were committed, if they are fast: waking this loop's thread costs more. */
     private static final int FEW = 16;
-    /** Bundles for whose commands receipts are given. */
-    private static final int STORED_RUNS = 4_096;
 
     private final ReplicaContext context;
-    private final ClientFrames frames;
     private final Loop loop;
     private final Clock clock;
-    private final Routes routes;
     private final Listener listener;
     private final DueSnapshots snapshots;
-    private final ExecutedRuns runs;
     private final GroupCounters counters;
 
     public final Pauses pauses;
@@ -85,10 +72,10 @@ public final class Applier {
     private final StateStanding standing;
     private final MachineCalls calls;
     private final StructureSamples samples;
-    private final SlowQueries slowQueries = new SlowQueries();
     private final boolean mayRunInline;
-    private final TreeMap<Long, List<PendingReads.Read>> reads = new TreeMap<>();
-    private final TreeMap<Long, List<AwaitedState>> freezes = new TreeMap<>();
+    private final CommandReplies replies;
+    private final QueryAnswers queries;
+    private final AwaitedStates awaited;
     private @Nullable GroupMachine machine;
     /** Not null while the next refresh is a late one. */
     private Loop.@Nullable Timer idleRefresh;
@@ -122,10 +109,8 @@ public final class Applier {
     public Applier(ReplicaContext context, ReplicaStart start, Routes routes, Listener listener) {
         this.counters = context.parts().counters;
         this.context = context;
-        this.frames = context.frames();
         this.loop = context.parts().loop("apply");
         this.clock = context.clock();
-        this.routes = routes;
         this.listener = listener;
         this.pauses = new Pauses(clock);
         HostSetup setup = context.setup();
@@ -135,7 +120,9 @@ public final class Applier {
         this.calls = new MachineCalls(name);
         this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
         this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
-        this.runs = new ExecutedRuns(setup.protocol().proofs().certifies() ? STORED_RUNS : 0);
+        this.replies = new CommandReplies(context, routes, listener::role);
+        this.queries = new QueryAnswers(context, this::refreshSoon);
+        this.awaited = new AwaitedStates(loop);
         this.standing = context.parts().standing;
         this.divergence = new DivergenceWatch(
                 name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
@@ -258,7 +245,9 @@ public final class Applier {
         });
         if (mayRunInline && few(entries)) {
             runInlineIf(
-                    () -> entries.stream().allMatch(e -> machine().isFast(e.batch())) && waitingReadsAreFast(), all);
+                    () -> entries.stream().allMatch(e -> machine().isFast(e.batch()))
+                            && queries.waitingAreFast(machine(), FEW),
+                    all);
         } else {
             loop.execute(all);
         }
@@ -272,22 +261,6 @@ public final class Applier {
             }
         }
         return count <= FEW && entries.size() <= FEW;
-    }
-
-    /** The thread that executes a batch also answers the queries that wait for it. */
-    private boolean waitingReadsAreFast() {
-        int count = 0;
-        for (List<PendingReads.Read> queries : reads.values()) {
-            count += queries.size();
-            if (count > FEW || !areFast(queries)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean areFast(List<PendingReads.Read> queries) {
-        return queries.stream().allMatch(q -> machine().isFast(q.query()));
     }
 
     /** Runs {@code task} on this thread when the loop is idle and the machine, asked on the loop, is quick about it. */
@@ -315,9 +288,7 @@ public final class Applier {
             snapshots.breakOff();
             machine = open(from.get());
             passed(machine().appliedIndex());
-            while (!freezes.isEmpty() && freezes.firstKey() < applied) {
-                freezes.pollFirstEntry().getValue().forEach(waiting -> waiting.complete(null));
-            }
+            awaited.missedBefore(applied);
             listener.applied(applied, batchDue(), List.of());
             then.run();
         });
@@ -407,19 +378,17 @@ public final class Applier {
         onLoop(() -> snapshots.takeAt(index));
     }
 
-    /** Answers {@code queries} from the state at {@code index} or later. */
-    public void read(long index, List<PendingReads.Read> queries) {
+    /** Answers {@code reads} from the state at {@code index} or later. */
+    public void read(long index, List<PendingReads.Read> reads) {
         Runnable all = guarded(() -> {
             if (ended) {
-                queries.forEach(this::refuse);
-            } else if (machine().appliedIndex() >= index) {
-                queries.forEach(this::answer);
+                queries.refuse(reads);
             } else {
-                reads.computeIfAbsent(index, i -> new ArrayList<>()).addAll(queries);
+                queries.answerAt(index, reads, machine());
             }
         });
-        if (mayRunInline && queries.size() <= FEW) {
-            runInlineIf(() -> areFast(queries), all);
+        if (mayRunInline && reads.size() <= FEW) {
+            runInlineIf(() -> QueryAnswers.areFast(reads, machine()), all);
         } else {
             loop.execute(all);
         }
@@ -437,22 +406,21 @@ public final class Applier {
             } else if (index < now || waitNanos <= 0) {
                 then.accept(null);
             } else {
-                freezes.computeIfAbsent(index, i -> new ArrayList<>())
-                        .add(new AwaitedState(then, loop.schedule(waitNanos, () -> giveUp(index, then))));
+                awaited.add(index, waitNanos, then);
             }
         });
     }
 
     /** Ends a wait of {@link #freezeAt} early, unless it has ended. */
     public void stopWaiting(long index, Consumer<@Nullable FrozenGroup> then) {
-        onLoop(() -> giveUp(index, then));
+        onLoop(() -> awaited.giveUp(index, then));
     }
 
     /** Hands {@code then} the reply to a command, or null when it is not stored here. */
     public void recall(Bytes session, long number, Consumer<@Nullable Executed> then) {
         onLoopOr(() -> then.accept(null), () -> {
             CachedReply reply = machine().reply(session, number);
-            long index = runs.indexOf(session, number);
+            long index = replies.indexOf(session, number);
             then.accept(reply == null || index == 0 || standing.outvoted() ? null : new Executed(index, reply));
         });
     }
@@ -462,36 +430,17 @@ public final class Applier {
         onLoop(() -> then.accept(machine().isOpen(session) ? machine().appliedIndex() : 0));
     }
 
-    private void giveUp(long index, Consumer<@Nullable FrozenGroup> then) {
-        List<AwaitedState> waiting = freezes.getOrDefault(index, List.of());
-        waiting.stream().filter(each -> each.then().equals(then)).findFirst().ifPresent(ended -> {
-            waiting.remove(ended);
-            if (waiting.isEmpty()) {
-                freezes.remove(index);
-            }
-            ended.complete(null);
-        });
-    }
-
     private void applyOne(LogEntry entry) {
         Consumer<BundleResult> deliver = result -> {
             if (result.error() == null) {
                 counters.commands.add(result.count());
             }
-            runs.executed(result, entry.index());
-            if (result.kind() == Bundle.Kind.END && !standing.outvoted()) {
-                // Before the events of the batch, which grant the locks of these sessions to others.
-                routes.reportEnded(frames, machine()::hasEnded);
-            }
-            reply(result, entry.index());
+            replies.executed(result, entry.index(), machine());
         };
-        Applied done = machine()
-                .apply(entry, query -> !standing.outvoted() && routes.of(SessionKey.of(query)) != null, deliver);
+        Applied done = machine().apply(entry, replies::awaits, deliver);
         counters.batches.increment();
         done.results().forEach(deliver);
-        if (sendsEvents()) {
-            done.events().forEach(this::send);
-        }
+        replies.emitted(done.events());
         snapshots.executed(entry, machine());
         divergence.keyed.own(done.index(), machine().fingerprint());
         samples.executed(done.index(), done.effectiveNanos());
@@ -504,14 +453,8 @@ public final class Applier {
         stateBytes = machine().stateBytes();
         clusterNanos = machine().effectiveNanos();
         noteEnd();
-        while (!reads.isEmpty() && reads.firstKey() <= applied) {
-            reads.pollFirstEntry().getValue().forEach(this::answer);
-        }
-        List<AwaitedState> waiting = freezes.remove(applied);
-        if (waiting != null) {
-            FrozenGroup frozen = freeze();
-            waiting.forEach(then -> then.complete(frozen));
-        }
+        queries.reached(machine());
+        awaited.reached(applied, this::freeze);
     }
 
     /** The next epoch may write at once, so no read that this one has confirmed is answered from here on. */
@@ -519,21 +462,12 @@ public final class Applier {
         EpochEnd end = machine().end();
         if (end != null && !ended) {
             ended = true;
-            refuseReads();
+            queries.refuseWaiting();
             listener.ended(
                     end.handover(
                             context.groupContext(), snapshots.last(), machine().effectiveNanos()),
                     end.next());
         }
-    }
-
-    private void refuseReads() {
-        reads.values().forEach(queries -> queries.forEach(this::refuse));
-        reads.clear();
-    }
-
-    private void refuse(PendingReads.Read query) {
-        query.answer(noAnswer(query, ErrorCode.NOT_LEADER, "the configuration is changing"));
     }
 
     /**
@@ -547,81 +481,13 @@ public final class Applier {
                 snapshots.keepAside(machine());
             }
             EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
-            refuseReads();
-            freezes.values().forEach(waiting -> waiting.forEach(each -> each.complete(null)));
-            freezes.clear();
+            queries.refuseWaiting();
+            awaited.missAll();
             left = true;
             machine = null;
             stop();
             then.accept(state);
         });
-    }
-
-    private void reply(BundleResult result, long index) {
-        Routes.Route route = routes.of(new SessionKey(result.session(), result.clientKey()));
-        if (route == null || standing.outvoted()) {
-            return;
-        }
-        for (BundleResult part : result.parts(mostReplyBytes())) {
-            route.connection().send(frames.replies(part, index, listener.role().leader()));
-        }
-        if (sendsEvents() && result.error() == null && route.greet()) {
-            // A reconnected client may have missed events that were sent over its old connection.
-            for (SessionEvents events : machine().unacknowledgedEvents(result.session())) {
-                route.connection().send(frames.events(events));
-            }
-        }
-    }
-
-    /** Beside the results a frame holds a header. */
-    private int mostReplyBytes() {
-        return context.limits().peerFrameBytes() - HEADER_BYTES;
-    }
-
-    private boolean sendsEvents() {
-        return !standing.outvoted()
-                && (context.everyMember() || listener.role().role().leads());
-    }
-
-    private void send(SessionEvents events) {
-        Routes.Route route = routes.of(new SessionKey(events.session(), events.clientKey()));
-        if (route != null) {
-            route.connection().send(frames.events(events));
-        }
-    }
-
-    private void answer(PendingReads.Read query) {
-        refreshSoon();
-        if (standing.outvoted()) {
-            query.answer(
-                    noAnswer(query, ErrorCode.NOT_LEADER, "the state of this member differs from that of a quorum"));
-            return;
-        }
-        if (slowQueries.isRepeated(query)) {
-            query.answer(noAnswer(query, ErrorCode.REPLY_DROPPED, "this query was answered before"));
-            return;
-        }
-        long began = clock.monotonicNanos();
-        Frame reply;
-        try {
-            Bytes answer = machine().query(query.query());
-            reply = answer.length() <= mostReplyBytes()
-                    ? frames.answer(query.id(), machine().appliedIndex(), answer)
-                    : noAnswer(
-                            query,
-                            ErrorCode.REPLY_DROPPED,
-                            BundleResult.tooLarge("the answer", answer.length(), mostReplyBytes()));
-        } catch (CancellationException e) {
-            throw e;
-        } catch (IllegalStateException e) {
-            reply = noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
-        }
-        slowQueries.took(query, clock.monotonicNanos() - began);
-        query.answer(reply);
-    }
-
-    private Frame noAnswer(PendingReads.Read query, ErrorCode code, String why) {
-        return frames.noAnswer(query.id(), new ClientFrames.Refusal(code, why));
     }
 
     private void onLoop(Runnable task) {

@@ -88,6 +88,11 @@ public record ReplicaContext(
         return setup.limits();
     }
 
+    /** How large the results in one frame may be. Beside them it holds a header. */
+    public int mostReplyBytes() {
+        return limits().peerFrameBytes() - (16 << 10);
+    }
+
     public Clock clock() {
         return setup.runtime().clock();
     }

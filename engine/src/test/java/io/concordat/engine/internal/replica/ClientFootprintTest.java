@@ -85,7 +85,7 @@ class ClientFootprintTest extends ClientTraffic {
                 .get(0)
                 .current
                 .get();
-        return FieldSupport.extraction().fieldValue("applier.freezes", Map.class, replica);
+        return FieldSupport.extraction().fieldValue("applier.awaited.waits", Map.class, replica);
     }
 
     @Test

@@ -1,0 +1,92 @@
+package io.concordat.engine.internal.apply;
+
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.execution.BundleResult;
+import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.Sessions.SessionEvents;
+import io.concordat.engine.internal.intake.PendingBundles.Routes;
+import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
+import io.concordat.protocol.Effect;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Sends the results and events of executed batches to the clients that wait here. Confined to the applying loop. */
+final class CommandReplies {
+    /** Bundles for whose commands receipts are given. */
+    private static final int STORED_RUNS = 4_096;
+
+    private final ClientFrames frames;
+    private final Routes routes;
+    private final StateStanding standing;
+    private final Supplier<Effect.RoleChanged> role;
+    private final ExecutedRuns runs;
+    private final boolean everyMember;
+    private final int mostBytes;
+
+    CommandReplies(ReplicaContext context, Routes routes, Supplier<Effect.RoleChanged> role) {
+        this.frames = context.frames();
+        this.routes = routes;
+        this.standing = context.parts().standing;
+        this.role = role;
+        this.runs = new ExecutedRuns(context.setup().protocol().proofs().certifies() ? STORED_RUNS : 0);
+        this.everyMember = context.everyMember();
+        this.mostBytes = context.mostReplyBytes();
+    }
+
+    /** Whether a client waits here for the answer to an ordered query. */
+    boolean awaits(Bundle query) {
+        return !standing.outvoted() && routes.of(SessionKey.of(query)) != null;
+    }
+
+    void executed(BundleResult result, long index, GroupMachine machine) {
+        runs.executed(result, index);
+        if (result.kind() == Bundle.Kind.END && !standing.outvoted()) {
+            // Before the events of the batch, which grant the locks of these sessions to others.
+            routes.reportEnded(frames, machine::hasEnded);
+        }
+        reply(result, index, machine);
+    }
+
+    /** The events of a batch, after its results. */
+    void emitted(List<SessionEvents> events) {
+        if (sendsEvents()) {
+            events.forEach(this::send);
+        }
+    }
+
+    /** The index of the batch that has executed this command; 0 if that is not stored. */
+    long indexOf(Bytes session, long number) {
+        return runs.indexOf(session, number);
+    }
+
+    private void reply(BundleResult result, long index, GroupMachine machine) {
+        Routes.Route route = routes.of(new SessionKey(result.session(), result.clientKey()));
+        if (route == null || standing.outvoted()) {
+            return;
+        }
+        for (BundleResult part : result.parts(mostBytes)) {
+            route.connection().send(frames.replies(part, index, role.get().leader()));
+        }
+        if (sendsEvents() && result.error() == null && route.greet()) {
+            // A reconnected client may have missed events that were sent over its old connection.
+            for (SessionEvents events : machine.unacknowledgedEvents(result.session())) {
+                route.connection().send(frames.events(events));
+            }
+        }
+    }
+
+    private boolean sendsEvents() {
+        return !standing.outvoted() && (everyMember || role.get().role().leads());
+    }
+
+    private void send(SessionEvents events) {
+        Routes.Route route = routes.of(new SessionKey(events.session(), events.clientKey()));
+        if (route != null) {
+            route.connection().send(frames.events(events));
+        }
+    }
+}
