@@ -172,8 +172,7 @@ public final class Applier {
                 from.frozen(), context.groupContext(), setup.limits(), setup.settings(), machines);
         opened.continueChangesOf(context.group().changes());
         snapshots.carried(from, opened.changedByOpen());
-        opened.judgeChangesBy(
-                new ChangeJudge(context.history(), context.parts().node.verifier()));
+        opened.judgeChangesBy(new ChangeJudge(context.history(), context.verifier()));
         return opened;
     }
 
@@ -188,8 +187,7 @@ public final class Applier {
                 ? GroupMachine.empty(context.groupContext(), setup.limits(), setup.settings(), machines)
                 : from.restore(context.groupContext(), setup.limits(), setup.settings(), machines);
         opened.publishChangesTo(context.group().changes());
-        opened.judgeChangesBy(
-                new ChangeJudge(context.history(), context.parts().node.verifier()));
+        opened.judgeChangesBy(new ChangeJudge(context.history(), context.verifier()));
         if (from != null) {
             snapshots.restored(from.manifest(), opened.changedByOpen());
             divergence.restored(opened.appliedIndex(), opened.fingerprint());

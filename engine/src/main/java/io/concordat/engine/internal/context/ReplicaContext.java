@@ -3,6 +3,7 @@ package io.concordat.engine.internal.context;
 import io.concordat.batch.GroupContext;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
+import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.log.LogWriter;
@@ -91,6 +92,19 @@ public record ReplicaContext(
     /** How large the results in one frame may be. Beside them it holds a header. */
     public int mostReplyBytes() {
         return limits().peerFrameBytes() - (16 << 10);
+    }
+
+    public Verifier verifier() {
+        return parts.node.verifier();
+    }
+
+    /** Whether this node can leave epoch 0. */
+    public boolean changes() {
+        return parts.node.changes();
+    }
+
+    public long now() {
+        return parts.node.now();
     }
 
     public Clock clock() {

@@ -36,8 +36,7 @@ final class EpochEnding {
         this.replica = replica;
         this.links = links;
         this.exchange = exchange;
-        this.signatures = new HandoverSignatures(
-                replica.context.history().roster(), replica.context.parts().node.verifier(), links);
+        this.signatures = new HandoverSignatures(replica.context.history().roster(), replica.context.verifier(), links);
     }
 
     private long epoch() {
@@ -107,8 +106,7 @@ final class EpochEnding {
         if (ended != null && exchange.known().epoch() == epoch()) {
             HandoverCertificate certificate = signatures.certificate(ended.handover());
             if (certificate != null) {
-                exchange.certified(
-                        certificate, ended.next(), replica.context.parts().node.now());
+                exchange.certified(certificate, ended.next(), replica.context.now());
             }
         }
     }

@@ -22,6 +22,11 @@ public enum OldEpochRules implements EpochRules {
         };
     }
 
+    /** Members that know only revision 2 cannot open messages that share a signature. */
+    public static boolean sharesSignatures(int revision) {
+        return revision > 2;
+    }
+
     @Override
     public Bytes grant(long timeToLiveNanos) {
         return Bytes.EMPTY;

@@ -191,10 +191,7 @@ final class OutvotedReplica {
         long cleanFrom = standing.cleanFrom();
         if (repair.markedIndex() < cleanFrom
                 && applier.applied() >= cleanFrom
-                && context.parts()
-                        .repairPauses
-                        .snapshots
-                        .take(context.parts().node.now())) {
+                && context.parts().repairPauses.snapshots.take(context.now())) {
             if (context.votes()) {
                 admin.request(new AdminRequest.TakeSnapshot(), outcome -> {});
             } else {

@@ -4,13 +4,8 @@ import io.concordat.api.Condition;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Handover;
-import io.concordat.change.internal.MemberNames;
-import io.concordat.change.internal.Revisions;
-import io.concordat.crypto.Envelope;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.apply.ApplyGate;
 import io.concordat.engine.internal.context.ClientFrames;
@@ -20,8 +15,6 @@ import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.ReplicaStart;
-import io.concordat.engine.internal.epoch.EpochMessage;
-import io.concordat.engine.internal.epoch.Learner;
 import io.concordat.engine.internal.idle.Activity;
 import io.concordat.engine.internal.idle.IdleGroups;
 import io.concordat.engine.internal.idle.Quiescence;
@@ -32,30 +25,18 @@ import io.concordat.engine.internal.intake.Batcher;
 import io.concordat.engine.internal.intake.DurableProgress;
 import io.concordat.engine.internal.intake.PendingBundles;
 import io.concordat.engine.internal.intake.PendingReads;
-import io.concordat.engine.internal.log.LogWriter;
-import io.concordat.engine.internal.log.RecordLog;
-import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.peers.PeerTraffic;
-import io.concordat.engine.internal.snapshot.Fingerprint;
-import io.concordat.engine.internal.snapshot.LoadedSnapshot;
-import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
-import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
-import io.concordat.protocol.ProtocolFactory;
-import io.concordat.protocol.ProtocolStart;
-import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire.StatusReply;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,14 +44,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of one group, for one epoch. Its loop takes events, steps the protocol and carries out the effects.
- * Methods are for any thread unless they are private or say otherwise.
+ * One member of one group, for one epoch. It connects the parts of a replica, and steps the protocol on its loop
+ * with their events. {@link EffectRunner} carries out the effects. Methods are for any thread unless they are
+ * private or say otherwise.
  */
 public final class Replica extends ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
-
-    /** For one empty batch to be executed, before a snapshot is taken for another member. */
-    private static final long NEXT_ENTRY_NANOS = 200_000_000;
 
     public final ReplicaContext context;
     public final Applier applier;
@@ -78,11 +57,6 @@ public final class Replica extends ReplicaLoop {
     private final Clock clock;
     private final Protocol protocol;
     private final Effects effects = new Effects();
-    /** Messages that follow each other in a step leave together, so that they can share a signature. */
-    private final List<Effect.Send> sends = new ArrayList<>();
-
-    private final Effect.Visitor handler = new FromProtocol();
-    private final LogWriter.Listener written = new FromWriter();
     private final AdminRequests admin = new AdminRequests(this);
 
     private final StateLossMonitor stateLoss;
@@ -91,7 +65,7 @@ public final class Replica extends ReplicaLoop {
     private final Backpressure backpressure;
     private final ReplicaSnapshots snapshots;
     private final StateRepair repair;
-    private final OutvotedReplica outvoted;
+
     private final PendingReads reads;
     private final Batcher batcher;
     private final PeerTraffic peers;
@@ -102,6 +76,8 @@ public final class Replica extends ReplicaLoop {
     private final Readiness readiness;
     private final Quiescence quiescence;
     private final Ticker ticker;
+    private final EffectRunner runner;
+    private final StateExchange exchange;
 
     private volatile Effect.RoleChanged role;
     /** As of the last tick or change of role. */
@@ -114,7 +90,7 @@ public final class Replica extends ReplicaLoop {
     private boolean replayed;
     private boolean answered;
     private boolean diskFull;
-    private long lastWrite;
+
     private long now;
 
     /** Called on the loop, in the middle of an input. */
@@ -139,13 +115,7 @@ public final class Replica extends ReplicaLoop {
         this.context = context;
         this.listener = listener;
         this.clock = context.clock();
-        this.protocol = context.votes()
-                ? setup.protocol().start(protocolStart(context, start))
-                : new Learner(
-                        protocolStart(context, start),
-                        context.history(),
-                        setup.protocol().proofs(),
-                        context.parts().node.verifier());
+        this.protocol = ProtocolWiring.start(context, start);
         this.now = clock.monotonicNanos();
         this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
         this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());
@@ -165,88 +135,42 @@ public final class Replica extends ReplicaLoop {
                 !setup.protocol().promises().logsPrecedeCommitment());
         this.batcher = new Batcher(context, protocol, pending, progress, this);
         ProofService proofs = new ProofService(context, applier);
-        EnrolledKeys keys = new EnrolledKeys(
-                setup.genesis(),
-                context.history().configuration(),
-                context.parts().node.verifier());
+        EnrolledKeys keys = new EnrolledKeys(setup.genesis(), context.history().configuration(), context.verifier());
         this.peers = peers;
-        this.traffic = traffic(keys);
+        this.traffic = ProtocolWiring.gate(context, keys, protocol, this::received);
         this.snapshots = new ReplicaSnapshots(
                 context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
         this.repair = new StateRepair(context, this, gate, progress, snapshots);
-        this.outvoted = new OutvotedReplica(this, protocol, admin, repair);
+        OutvotedReplica outvoted = new OutvotedReplica(this, protocol, admin, repair);
+        this.exchange = new StateExchange(
+                context,
+                this,
+                new StateExchange.Parts(applier.divergence, snapshots, repair, outvoted, admin, batcher),
+                (to, message) -> peers.send(traffic, to, message, 0));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
         this.requests = new ClientRequests(
                 this, context, ticker, new ClientRequests.Handlers(batcher, reads, reporter, proofs, admin));
         this.clients = new Admission(context, keys, backpressure, requests);
+        this.runner = new EffectRunner(
+                context,
+                this,
+                new EffectRunner.Parts(
+                        progress, snapshots, gate, applier, reads, batcher, admin, ticker, peers, traffic),
+                this::roleChanged);
         this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1);
         refreshStatus();
     }
 
-    private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start) {
-        OpenedLog log = context.opened();
-        LoadedSnapshot state = start.restored();
-        long boundary = context.boundary().index();
-        boolean first = context.history().epoch() == 0;
-        return new ProtocolStart(
-                context.self(),
-                context.groupContext(),
-                log.hardState(),
-                log.recovery(),
-                log.boundary(),
-                // The base has no proof of this epoch, and no member needs it from the protocol.
-                state == null || state.manifest().index() == boundary
-                        ? null
-                        : state.manifest().mark(),
-                log.tail(),
-                log.terms(),
-                first
-                        ? log.configurations()
-                        : List.of(new ConfigurationAt(
-                                log.boundary().index(),
-                                context.setup().genesis().withoutClients())),
-                log.lastProposedNanos(),
-                context.incarnations().incarnation(),
-                log.log().nextIoSeq(),
-                first
-                        ? context.setup().settings()
-                        : ProtocolStart.ofEpoch(context.setup().settings(), boundary + 1, start.firstLeader()),
-                context.limits(),
-                context.setup().runtime().random().split(),
-                context.counters().counting(context.setup().signer()),
-                start.ownMessages());
-    }
-
-    private PeerTraffic.Gate traffic(EnrolledKeys keys) {
-        HostSetup setup = context.setup();
-        ProtocolFactory.SignatureContext signatures = new ProtocolFactory.SignatureContext(
-                context.groupContext(),
-                keys.cachingVerifier(),
-                keys::memberKey,
-                keys::maySend,
-                setup.signing(),
-                setup.genesis(),
-                ProtocolStart.ofEpoch(setup.settings(), context.boundary().index() + 1, 0));
-        return new PeerTraffic.Gate(
-                context.groupContext(),
-                keys,
-                new Envelope.Opener(
-                        setup.signing(),
-                        keys.verifier(),
-                        setup.protocol().codec(signatures),
-                        setup.limits(),
-                        protocol.relevance()),
-                setup.signing() ? context.counters().counting(setup.signer()) : null,
-                EpochSettings.decode(setup.settings()).revision() > Revisions.OLDEST,
-                (from, message, taken) -> postHere(
-                        () -> {
-                            taken.run();
-                            if (context.sharesRules(from)) {
-                                step(new Event.Received(from, message));
-                                ticker.heard(now);
-                            }
-                        },
-                        taken));
+    private void received(int from, Message message, Runnable taken) {
+        postHere(
+                () -> {
+                    taken.run();
+                    if (context.sharesRules(from)) {
+                        step(new Event.Received(from, message));
+                        ticker.heard(now);
+                    }
+                },
+                taken);
     }
 
     /** Begins to take messages and to tick. */
@@ -261,14 +185,7 @@ public final class Replica extends ReplicaLoop {
         peers.open(traffic);
         applier.start();
         ticker.start();
-        new HealthRounds(this, ticker, applier, admin, this::compareStates).start();
-    }
-
-    private void compareStates() {
-        outvoted.round();
-        applier.divergence.round(
-                (to, own) -> peers.send(traffic, to, own, 0),
-                context.parts().standing.outvoted());
+        new HealthRounds(this, ticker, applier, admin, exchange::compare).start();
     }
 
     public Admission clients() {
@@ -373,47 +290,14 @@ public final class Replica extends ReplicaLoop {
         }
     }
 
-    /** A message of the engine whose envelope names {@code epoch}. A transfer may have a source in a later one. */
+    /** See {@link StateExchange#received}. */
     public void fromEngine(int sender, long epoch, Message message) {
-        boolean ours =
-                epoch == context.groupContext().epoch() || !context.parts().node.changes();
-        if (!context.sharesRules(sender)) {
-            return;
-        }
-        if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
-            post(() -> {
-                if (piece instanceof Fingerprint theirs) {
-                    applier.divergence.received(sender, theirs);
-                } else {
-                    snapshots.received(sender, piece);
-                    repair.received(sender, piece);
-                }
-                if (piece instanceof Fingerprint || piece instanceof SnapshotMessage.Absent) {
-                    outvoted.check();
-                }
-            });
-            return;
-        }
-        if (message instanceof EpochMessage.Offers offers && ours) {
-            post(() -> outvoted.offered(sender, offers));
-        }
-        if (message instanceof EpochMessage && ours && !context.votes()) {
-            stepLater(new Event.Received(sender, message));
-        }
+        exchange.received(sender, epoch, message);
     }
 
-    /** Takes a snapshot for the repair of {@code member}. It must be newer than the snapshots of that member. */
+    /** See {@link StateExchange#snapshotFor}. */
     public void snapshotFor(int member) {
-        post(() -> {
-            if (context.votes()
-                    && context.sharesRules(member)
-                    && context.parts().repairPauses.grants(member, clock.monotonicNanos())) {
-                batcher.spreadCommit();
-                loop.schedule(
-                        context.everyMember() ? 0 : NEXT_ENTRY_NANOS,
-                        () -> post(() -> admin.request(new AdminRequest.TakeSnapshot(), outcome -> {})));
-            }
-        });
+        exchange.snapshotFor(member);
     }
 
     /** Whether other members may get the snapshot at {@code index}. */
@@ -516,22 +400,24 @@ public final class Replica extends ReplicaLoop {
         }
         effects.clear();
         protocol.step(now, event, effects);
-        lastWrite = 0;
-        for (Effect effect : effects.list()) {
-            if (!(effect instanceof Effect.Send)) {
-                flushSends();
-            }
-            effect.accept(handler);
-        }
-        flushSends();
+        long write = runner.run(effects.list());
         stateLoss.stepped(continuing);
-        return lastWrite;
+        return write;
     }
 
-    private void flushSends() {
-        if (!sends.isEmpty()) {
-            peers.send(traffic, sends);
-            sends.clear();
+    /** Within a step. */
+    private void roleChanged(Effect.RoleChanged change) {
+        Effect.RoleChanged before = role;
+        role = change;
+        refreshStatus();
+        context.parts().roleChanged();
+        if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
+            stateLoss.noticed();
+        }
+        LeaderLog.changed(context, before, change);
+        batcher.roleChanged(before);
+        if (before.role().leads() && !change.role().leads()) {
+            reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
         }
     }
 
@@ -545,182 +431,6 @@ public final class Replica extends ReplicaLoop {
             round = reads.nextRound(now);
         }
         ticker.check();
-    }
-
-    /** One line for each new leader, and for each time this member gives up its leader. */
-    private void logLeader(Effect.RoleChanged before, Effect.RoleChanged change) {
-        if (before.leader() == change.leader() && before.term() == change.term()) {
-            return;
-        }
-        String term = context.everyMember() ? "view" : "term";
-        String group = context.group().name();
-        if (change.leader() != 0) {
-            String leader = context.history()
-                    .roster()
-                    .member(change.leader())
-                    .map(MemberNames::shown)
-                    .orElse(Integer.toString(change.leader()));
-            LOG.info("group {}: node {} leads {} {}", group, leader, term, change.term());
-        } else if (!change.reason().isEmpty()) {
-            LOG.info(
-                    "group {}: this node has left {} {} and asks for another leader: {}",
-                    group,
-                    term,
-                    before.term(),
-                    change.reason());
-        }
-    }
-
-    private void read(LogQuery query) {
-        context.readLoop().execute(() -> {
-            try {
-                stepLater(query.on(context.opened().log()));
-            } catch (StorageException | RuntimeException e) {
-                // After a handover, void entries no longer fit the chain.
-                post(() -> context.fail("the log cannot be read: " + e.getMessage()));
-            }
-        });
-    }
-
-    private interface LogQuery {
-        Event on(RecordLog log) throws StorageException;
-    }
-
-    /** Carries out the effects of a step, in order. Called within the step, so it must not step again. */
-    private final class FromProtocol implements Effect.Visitor {
-        @Override
-        public void on(Effect.Write effect) {
-            LogWrite write = effect.write();
-            lastWrite = write.ioSeq();
-            ticker.busy(now);
-            progress.submitted(write);
-            snapshots.submitted(write);
-            context.writer().submit(context.opened().log(), snapshots.completed(write), written);
-        }
-
-        @Override
-        public void on(Effect.Send effect) {
-            sends.add(effect);
-        }
-
-        @Override
-        public void on(Effect.ReadLog effect) {
-            read(log -> new Event.LogRead(effect.token(), log.read(effect.from(), effect.to(), effect.maxBytes())));
-        }
-
-        @Override
-        public void on(Effect.ReadRecords effect) {
-            read(log -> new Event.RecordsRead(
-                    effect.token(), log.records(effect.kind(), effect.from(), effect.to(), effect.maxBytes())));
-        }
-
-        @Override
-        public void on(Effect.Apply effect) {
-            ticker.busy(now);
-            progress.applying(effect.entries());
-            gate.apply(effect.entries());
-        }
-
-        @Override
-        public void on(Effect.ServeRead read) {
-            List<PendingReads.Read> queries = reads.serve(read.readId());
-            if (!queries.isEmpty()) {
-                applier.read(read.index(), queries);
-            }
-        }
-
-        @Override
-        public void on(Effect.RefuseRead effect) {
-            reads.refuse(effect.readId(), role.leader());
-        }
-
-        @Override
-        public void on(Effect.Accepted effect) {
-            batcher.accepted(effect);
-        }
-
-        @Override
-        public void on(Effect.Refused effect) {
-            batcher.refused(effect.proposalId());
-        }
-
-        @Override
-        public void on(Effect.Intake effect) {
-            batcher.intake(effect);
-        }
-
-        @Override
-        public void on(Effect.RoleChanged change) {
-            Effect.RoleChanged before = role;
-            role = change;
-            refreshStatus();
-            context.parts().roleChanged();
-            if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
-                stateLoss.noticed();
-            }
-            logLeader(before, change);
-            batcher.roleChanged(before);
-            if (before.role().leads() && !change.role().leads()) {
-                reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
-            }
-        }
-
-        @Override
-        public void on(Effect.InstallSnapshot effect) {
-            snapshots.install(effect);
-        }
-
-        @Override
-        public void on(Effect.AbandonInstall effect) {
-            snapshots.abandon(effect);
-        }
-
-        @Override
-        public void on(Effect.SwapState effect) {
-            gate.release();
-            snapshots.swap(effect);
-        }
-
-        @Override
-        public void on(Effect.ReadRoot effect) {
-            snapshots.readRoot(effect.index());
-        }
-
-        @Override
-        public void on(Effect.Compact effect) {
-            snapshots.compacted(lastWrite);
-        }
-
-        @Override
-        public void on(Effect.TakeSnapshot effect) {
-            gate.release();
-            applier.takeSnapshot();
-        }
-
-        @Override
-        public void on(Effect.TakeSnapshotAt effect) {
-            applier.takeSnapshotAt(effect.index());
-        }
-
-        @Override
-        public void on(Effect.AdminDone done) {
-            admin.done(done);
-        }
-
-        @Override
-        public void on(Effect.ReportByzantine effect) {
-            peers.byzantine(effect);
-        }
-
-        @Override
-        public void on(Effect.Dropped effect) {
-            peers.dropped(effect);
-        }
-
-        @Override
-        public void on(Effect.Fatal effect) {
-            context.fail(effect.reason());
-        }
     }
 
     private final class FromTicker implements Ticker.Owner {
@@ -741,25 +451,6 @@ public final class Replica extends ReplicaLoop {
                 refreshStatus();
                 ticker.ticked(now);
             });
-        }
-    }
-
-    /** On the log writer's loop. */
-    private final class FromWriter implements LogWriter.Listener {
-        @Override
-        public void written(long ioSeq) {
-            peers.durable(ioSeq);
-            postHere(() -> {
-                progress.written(ioSeq);
-                step(new Event.WriteDone(ioSeq));
-            });
-        }
-
-        @Override
-        public void failed(long ioSeq, String reason) {
-            peers.stop();
-            post(() -> step(new Event.WriteFailed(ioSeq, reason)));
-            context.fail("write " + ioSeq + " failed: " + reason + "; check the disk before a restart");
         }
     }
 
@@ -805,17 +496,11 @@ public final class Replica extends ReplicaLoop {
             });
         }
 
-        /** Members whose protocol does not compare states do so here: equal indexes must have equal states. */
         @Override
         public void snapshotEnded(Event event) {
             stepLater(event);
-            if (event instanceof Event.SnapshotReady ready && !context.everyMember() && context.votes()) {
-                SnapshotMessage taken = new SnapshotMessage.Taken(
-                        ready.mark().index(), ready.mark().id().root());
-                int self = context.self();
-                post(() -> ready.mark().membership().members().stream()
-                        .filter(m -> m.node() != self)
-                        .forEach(m -> peers.send(traffic, m.node(), taken, 0)));
+            if (event instanceof Event.SnapshotReady ready) {
+                exchange.taken(ready.mark());
             }
         }
 

@@ -3,9 +3,11 @@ package io.concordat.engine.internal.replica;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.apply.ApplyGate;
 import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.context.RepairPauses;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.epoch.SnapshotOffers;
 import io.concordat.engine.internal.intake.DurableProgress;
@@ -35,6 +37,9 @@ final class StateRepair {
     private final DurableProgress log;
     private final ReplicaSnapshots snapshots;
     private final SnapshotOffers offers;
+    private final PeerOutput peers;
+    private final StateStanding standing;
+    private final RepairPauses pauses;
 
     /** Snapshots that became ready during an attempt. The protocol would remove entries that the attempt needs. */
     private final List<Runnable> held = new ArrayList<>();
@@ -57,6 +62,9 @@ final class StateRepair {
         this.gate = gate;
         this.log = log;
         this.snapshots = snapshots;
+        this.peers = context.parts().peers;
+        this.standing = context.parts().standing;
+        this.pauses = context.parts().repairPauses;
         this.offers = new SnapshotOffers(context.history());
     }
 
@@ -66,20 +74,14 @@ final class StateRepair {
             offers.clear();
         }
         // A node without epochs knows no offers.
-        quorum = context.parts().node.changes() ? found : null;
-        RepairPauses pauses = context.parts().repairPauses;
-        long now = context.parts().node.now();
+        quorum = context.changes() ? found : null;
+        long now = context.now();
         if (quorum != null && !underWay() && pauses.transfers.over(now)) {
             boolean wishes = pauses.wishes.take(now);
             for (int voter : quorum.by()) {
-                context.parts().peers.send(voter, new EpochMessage.AskOffers());
+                peers.send(voter, new EpochMessage.AskOffers());
                 if (wishes) {
-                    context.parts()
-                            .peers
-                            .send(
-                                    voter,
-                                    new SnapshotMessage.AskForNew(
-                                            context.parts().standing.differsAt()));
+                    peers.send(voter, new SnapshotMessage.AskForNew(standing.differsAt()));
                 }
             }
         }
@@ -91,7 +93,7 @@ final class StateRepair {
         }
         offers.put(from, offered.snapshots());
         // The entries before the difference could lead to it again.
-        long least = Math.max(context.parts().standing.differsAt(), snapshots.firstIndex() - 1);
+        long least = Math.max(standing.differsAt(), snapshots.firstIndex() - 1);
         SnapshotOffers.Choice choice = offers.best(id -> id.index() >= least && id.index() <= applier.applied());
         if (choice != null) {
 
@@ -155,7 +157,7 @@ final class StateRepair {
 
     private void ended() {
         context.parts().snapshots.keepForRepair(null);
-        context.parts().repairPauses.transfers.begin(context.parts().node.now());
+        pauses.transfers.begin(context.now());
         quorum = null;
         offers.clear();
         held.forEach(replica::post);
@@ -214,7 +216,7 @@ final class StateRepair {
         } else if (quorum == null) {
             return "it waits until it has compared its state with a quorum";
         }
-        return context.parts().repairPauses.transfers.over(context.parts().node.now())
+        return pauses.transfers.over(context.now())
                 ? "it waits for a snapshot of nodes " + quorum.by()
                 : "the last repair did not last, and it pauses before the next one";
     }

@@ -162,7 +162,7 @@ final class StatusReporter {
                 .setDifferedAt(context.parts().standing.differsAt())
                 .setReadyKnown(true)
                 .setRelease(Release.NUMBER)
-                .setChanges(context.parts().node.changes())
+                .setChanges(context.changes())
                 .putAllMachine(applier.metrics())
                 .putAllWire(context.setup().facts().wire());
     }

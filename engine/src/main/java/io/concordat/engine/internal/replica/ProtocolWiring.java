@@ -1,0 +1,93 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.crypto.Envelope;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.EnrolledKeys;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.epoch.Learner;
+import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.log.RecordLog.OpenedLog;
+import io.concordat.engine.internal.peers.PeerTraffic;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.protocol.Protocol;
+import io.concordat.protocol.ProtocolFactory;
+import io.concordat.protocol.ProtocolStart;
+import io.concordat.protocol.ProtocolStart.ConfigurationAt;
+import java.util.List;
+
+/** Tells the protocol of a replica where it starts, and with which keys its messages are checked. */
+final class ProtocolWiring {
+    private ProtocolWiring() {}
+
+    /** A member without a vote runs a {@link Learner}. */
+    static Protocol start(ReplicaContext context, ReplicaStart start) {
+        ProtocolFactory factory = context.setup().protocol();
+        ProtocolStart state = protocolStart(context, start);
+        return context.votes()
+                ? factory.start(state)
+                : new Learner(state, context.history(), factory.proofs(), context.verifier());
+    }
+
+    private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start) {
+        OpenedLog log = context.opened();
+        LoadedSnapshot state = start.restored();
+        long boundary = context.boundary().index();
+        boolean first = context.history().epoch() == 0;
+        return new ProtocolStart(
+                context.self(),
+                context.groupContext(),
+                log.hardState(),
+                log.recovery(),
+                log.boundary(),
+                // The base has no proof of this epoch, and no member needs it from the protocol.
+                state == null || state.manifest().index() == boundary
+                        ? null
+                        : state.manifest().mark(),
+                log.tail(),
+                log.terms(),
+                first
+                        ? log.configurations()
+                        : List.of(new ConfigurationAt(
+                                log.boundary().index(),
+                                context.setup().genesis().withoutClients())),
+                log.lastProposedNanos(),
+                context.incarnations().incarnation(),
+                log.log().nextIoSeq(),
+                first
+                        ? context.setup().settings()
+                        : ProtocolStart.ofEpoch(context.setup().settings(), boundary + 1, start.firstLeader()),
+                context.limits(),
+                context.setup().runtime().random().split(),
+                context.counters().counting(context.setup().signer()),
+                start.ownMessages());
+    }
+
+    /** Checks the messages of this epoch, and hands them to {@code receiver}. */
+    static PeerTraffic.Gate gate(
+            ReplicaContext context, EnrolledKeys keys, Protocol protocol, PeerTraffic.MessageSink receiver) {
+        HostSetup setup = context.setup();
+        ProtocolFactory.SignatureContext signatures = new ProtocolFactory.SignatureContext(
+                context.groupContext(),
+                keys.cachingVerifier(),
+                keys::memberKey,
+                keys::maySend,
+                setup.signing(),
+                setup.genesis(),
+                ProtocolStart.ofEpoch(setup.settings(), context.boundary().index() + 1, 0));
+        return new PeerTraffic.Gate(
+                context.groupContext(),
+                keys,
+                new Envelope.Opener(
+                        setup.signing(),
+                        keys.verifier(),
+                        setup.protocol().codec(signatures),
+                        setup.limits(),
+                        protocol.relevance()),
+                setup.signing() ? context.counters().counting(setup.signer()) : null,
+                OldEpochRules.sharesSignatures(
+                        EpochSettings.decode(setup.settings()).revision()),
+                receiver);
+    }
+}

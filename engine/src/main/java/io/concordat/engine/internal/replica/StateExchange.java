@@ -1,0 +1,118 @@
+package io.concordat.engine.internal.replica;
+
+import io.concordat.engine.internal.apply.DivergenceWatch;
+import io.concordat.engine.internal.context.RepairPauses;
+import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.engine.internal.intake.Batcher;
+import io.concordat.engine.internal.snapshot.Fingerprint;
+import io.concordat.engine.internal.snapshot.SnapshotMessage;
+import io.concordat.engine.internal.snapshot.SnapshotServer;
+import io.concordat.protocol.AdminRequest;
+import io.concordat.protocol.Event;
+import io.concordat.protocol.Message;
+import io.concordat.protocol.SnapshotMark;
+
+/**
+ * What a replica exchanges with its peers outside the protocol: fingerprints of the state, and snapshots for transfers
+ * and repairs. Methods are for any thread unless they say otherwise.
+ */
+final class StateExchange {
+    /** For one empty batch to be executed, before a snapshot is taken for another member. */
+    private static final long NEXT_ENTRY_NANOS = 200_000_000;
+
+    private final ReplicaContext context;
+    private final ReplicaLoop replica;
+    private final DivergenceWatch divergence;
+    private final ReplicaSnapshots snapshots;
+    private final StateRepair repair;
+    private final OutvotedReplica outvoted;
+    private final AdminRequests admin;
+    private final Batcher batcher;
+    private final StateStanding standing;
+    private final RepairPauses pauses;
+    private final SnapshotServer.Sender peers;
+
+    /** The parts of the replica that compare, fetch and take snapshots. */
+    record Parts(
+            DivergenceWatch divergence,
+            ReplicaSnapshots snapshots,
+            StateRepair repair,
+            OutvotedReplica outvoted,
+            AdminRequests admin,
+            Batcher batcher) {}
+
+    /** {@code peers} is called on the loop. */
+    StateExchange(ReplicaContext context, ReplicaLoop replica, Parts parts, SnapshotServer.Sender peers) {
+        this.context = context;
+        this.replica = replica;
+        this.divergence = parts.divergence();
+        this.snapshots = parts.snapshots();
+        this.repair = parts.repair();
+        this.outvoted = parts.outvoted();
+        this.admin = parts.admin();
+        this.batcher = parts.batcher();
+        this.standing = context.parts().standing;
+        this.pauses = context.parts().repairPauses;
+        this.peers = peers;
+    }
+
+    /** Once a second, on the loop. */
+    void compare() {
+        outvoted.round();
+        divergence.round(peers::send, standing.outvoted());
+    }
+
+    /** Members whose protocol does not compare states do so by snapshots: equal indexes must have equal states. */
+    void taken(SnapshotMark mark) {
+        if (!context.everyMember() && context.votes()) {
+            SnapshotMessage taken =
+                    new SnapshotMessage.Taken(mark.index(), mark.id().root());
+            replica.post(() -> mark.membership().members().stream()
+                    .filter(member -> member.node() != context.self())
+                    .forEach(member -> peers.send(member.node(), taken)));
+        }
+    }
+
+    /** A message of the engine whose envelope names {@code epoch}. A transfer may have a source in a later one. */
+    void received(int sender, long epoch, Message message) {
+        boolean ours = epoch == context.groupContext().epoch() || !context.changes();
+        if (!context.sharesRules(sender)) {
+            return;
+        }
+        if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
+            replica.post(() -> {
+                if (piece instanceof Fingerprint theirs) {
+                    divergence.received(sender, theirs);
+                } else {
+                    snapshots.received(sender, piece);
+                    repair.received(sender, piece);
+                }
+                if (piece instanceof Fingerprint || piece instanceof SnapshotMessage.Absent) {
+                    outvoted.check();
+                }
+            });
+            return;
+        }
+        if (message instanceof EpochMessage.Offers offers && ours) {
+            replica.post(() -> outvoted.offered(sender, offers));
+        }
+        if (message instanceof EpochMessage && ours && !context.votes()) {
+            replica.stepLater(new Event.Received(sender, message));
+        }
+    }
+
+    /** Takes a snapshot for the repair of {@code member}. It must be newer than the snapshots of that member. */
+    void snapshotFor(int member) {
+        replica.post(() -> {
+            if (context.votes() && context.sharesRules(member) && pauses.grants(member, context.now())) {
+                batcher.spreadCommit();
+                replica.loop.schedule(
+                        context.everyMember() ? 0 : NEXT_ENTRY_NANOS,
+                        () -> replica.post(() -> admin.request(new AdminRequest.TakeSnapshot(), outcome -> {})));
+            }
+        });
+    }
+}
