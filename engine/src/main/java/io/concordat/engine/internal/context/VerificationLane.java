@@ -2,10 +2,8 @@ package io.concordat.engine.internal.context;
 
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.MpscQueue;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,128 +92,6 @@ public final class VerificationLane {
         if (flow != null) {
             paused = null;
             flow.resume();
-        }
-    }
-
-    /** Cuts a sender off after 16 wrong signatures within a second, because checking them is expensive. Thread-safe. */
-    public static final class SenderGuard {
-        private static final int TOLERATED = 16;
-        private static final long WITHIN_NANOS = 1_000_000_000L;
-        private static final long CUT_OFF_NANOS = 10_000_000_000L;
-
-        private final long[] recent = new long[TOLERATED];
-        private int count;
-        private long cutOffUntil;
-        private boolean cutOff;
-        private long refused;
-
-        /** Counts a wrong signature; returns whether the sender is now cut off. */
-        public synchronized boolean bad(long now) {
-            recent[count++ % TOLERATED] = now;
-            // The slot to be overwritten next holds the 16th newest.
-            if (count >= TOLERATED && now - recent[count % TOLERATED] <= WITHIN_NANOS) {
-                cutOff = true;
-                cutOffUntil = now + CUT_OFF_NANOS;
-                count = 0;
-                return true;
-            }
-            return false;
-        }
-
-        public synchronized boolean cutOff(long now) {
-            if (cutOff && now - cutOffUntil >= 0) {
-                cutOff = false;
-            }
-            return cutOff;
-        }
-
-        /**
-         * Counts refused bytes; returns true the 1st, 2nd, 4th, 8th … time, so that a Byzantine sender cannot fill the
-         * log.
-         */
-        public synchronized boolean notable() {
-            refused++;
-            return Long.bitCount(refused) == 1;
-        }
-    }
-
-    /** Runs tasks in the pool, one at a time and in order. Thread-safe. */
-    public static final class SerialExecutor {
-        /** Then the pool's thread serves other queues. */
-        private static final int TURN = 64;
-
-        private static final int FEW = 4;
-
-        private final Executor first;
-        private final Executor pool;
-        private final MpscQueue<Runnable> tasks = new MpscQueue<>();
-        private final AtomicInteger unfinished = new AtomicInteger();
-
-        SerialExecutor(Executor pool) {
-            this(pool, pool);
-        }
-
-        /** Begins in {@code first}, and continues in {@code pool} when more than {@link #FEW} tasks wait. */
-        public SerialExecutor(Executor first, Executor pool) {
-            this.first = first;
-            this.pool = pool;
-        }
-
-        public void execute(Runnable task) {
-            tasks.offer(task);
-            if (unfinished.getAndIncrement() == 0) {
-                first.execute(() -> turn(FEW));
-            }
-        }
-
-        /** Runs {@code task} on the caller's thread when no other task waits, which saves a wake-up. */
-        public void executeHereWhenIdle(Runnable task) {
-            if (!unfinished.compareAndSet(0, 1)) {
-                execute(task);
-                return;
-            }
-            try {
-                task.run();
-            } finally {
-                if (unfinished.decrementAndGet() != 0) {
-                    pool.execute(this::turn);
-                }
-            }
-        }
-
-        private void turn() {
-            turn(TURN);
-        }
-
-        private void turn(int most) {
-            boolean more = true;
-            boolean whole = false;
-            try {
-                for (int i = 0; i < most && more; i++) {
-                    whole = false;
-                    next().run();
-                    whole = true;
-                    more = unfinished.decrementAndGet() != 0;
-                }
-            } finally {
-                if (!whole) {
-                    // The pool reports a task that throws; the tasks after it must still run.
-                    more = unfinished.decrementAndGet() != 0;
-                }
-                if (more) {
-                    pool.execute(this::turn);
-                }
-            }
-        }
-
-        private Runnable next() {
-            @Nullable Runnable task = tasks.poll();
-            while (task == null) {
-                // The task is counted but not linked yet.
-                Thread.onSpinWait();
-                task = tasks.poll();
-            }
-            return task;
         }
     }
 }
