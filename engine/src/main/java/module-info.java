@@ -17,6 +17,10 @@ module io.concordat.engine {
     exports io.concordat.engine.internal.execution to
             io.concordat.simulation,
             io.concordat.node;
+    exports io.concordat.engine.internal.legacy to
+            io.concordat.node,
+            io.concordat.simulation,
+            io.concordat.storage;
     exports io.concordat.engine.internal.log to
             io.concordat.node,
             io.concordat.simulation,

@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The result of reading a whole log: terms and configurations, not the entries. */
-final class LogContents {
+public final class LogContents {
     final List<TermRun> terms = new ArrayList<>();
     final List<ConfigurationAt> configurations = new ArrayList<>();
     /** The last entry that is not in the log any more. */
@@ -96,7 +96,7 @@ final class LogContents {
     }
 
     /** Where the log begins; older records that a crash has left are ignored. */
-    static @Nullable LogStart mark(KeyValueStore store, int group) throws StorageException {
+    public static @Nullable LogStart mark(KeyValueStore store, int group) throws StorageException {
         StoredRecord mark = get(store, group, RecordKind.SNAPSHOT_MARK, 0);
         if (mark == null) {
             return null;
@@ -109,7 +109,7 @@ final class LogContents {
     }
 
     /** The members that the first entry names. The chain proves that it is the first entry of this cluster. */
-    static @Nullable Membership genesis(Disk disk, int group, Limits limits) throws StorageException {
+    public static @Nullable Membership genesis(Disk disk, int group, Limits limits) throws StorageException {
         StoredRecord first = get(disk.store(), group, RecordKind.BATCH, 1);
         if (first == null) {
             return null;

@@ -244,11 +244,11 @@ public final class RecordLog {
         }
     }
 
-    static KeyValueStore.Change put(int group, RecordOp.Put put) {
+    public static KeyValueStore.Change put(int group, RecordOp.Put put) {
         return put(new StoredRecord(group, put.key().kind(), put.key().index(), put.term(), put.hash(), put.payload()));
     }
 
-    static KeyValueStore.Change put(StoredRecord record) {
+    public static KeyValueStore.Change put(StoredRecord record) {
         return new KeyValueStore.Change.Put(
                 RecordFormat.key(record.group(), record.kind(), record.index()), RecordFormat.encode(record));
     }

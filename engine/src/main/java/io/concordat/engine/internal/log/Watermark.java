@@ -207,7 +207,7 @@ public record Watermark(
      */
     public record OwnIncarnations(long boot, long settled, List<Long> incarnations) {
         /** A peer that has not seen this replica for so many starts cannot detect a rollback. */
-        static final int MAX = 16;
+        public static final int MAX = 16;
 
         static final OwnIncarnations NONE = new OwnIncarnations(0, 0, List.of());
 

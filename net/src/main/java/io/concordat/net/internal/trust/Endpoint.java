@@ -8,6 +8,7 @@ import io.concordat.net.TlsIdentity;
 import io.concordat.net.WireCounters;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
+import io.concordat.net.internal.legacy.OldReleases;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.transport.Frame;

@@ -27,6 +27,7 @@ import io.concordat.net.Security.PinnedTrust;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.legacy.OriginFile;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.RocksDisk;

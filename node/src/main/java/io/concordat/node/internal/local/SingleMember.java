@@ -19,6 +19,7 @@ import io.concordat.files.NodeFile;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.NodeKeys;
+import io.concordat.node.internal.legacy.ReleasedSingleMember;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
@@ -68,7 +69,8 @@ public final class SingleMember {
         try {
             if (!member.local.changes() && (address != null || differs(member, null))) {
                 member.close();
-                ReleasedSingleMember.convert(Objects.requireNonNull(home), member);
+                ReleasedSingleMember.convert(
+                        Objects.requireNonNull(home), member.local.cluster(), member.newest(), member.history());
                 member = open();
             }
             if (differs(member, address)) {

@@ -2,12 +2,12 @@ package io.concordat.node.internal.local;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Revisions;
-import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.NodeFile;
 import io.concordat.net.SecretFile;
+import io.concordat.node.internal.legacy.ReleasedSingleMember;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
@@ -26,15 +26,14 @@ import java.util.Objects;
  * between left behind has promised nothing and is made again. Once it says "made", a missing data directory is a lost
  * one.
  */
-final class SingleMemberFile {
-    static final int MEMBER = 1;
+public final class SingleMemberFile {
+    public static final int MEMBER = 1;
     private static final String NAME = "member.key";
 
     /** The head of the file. The engine revision with which the group began follows it. */
-    private static final String FORMAT = "concordat-member ";
+    public static final String FORMAT = "concordat-member ";
 
-    /** Without an administrator's key; see {@link ReleasedSingleMember}. */
-    private static final String RELEASED = "concordat-member 1";
+    private static final int FIRST_GROUP_LINE = 6;
 
     private SingleMemberFile() {}
 
@@ -71,7 +70,7 @@ final class SingleMemberFile {
     }
 
     /** From now on the directory is one of this release. */
-    static void converted(Path home, LocalCluster cluster) throws IOException {
+    public static void converted(Path home, LocalCluster cluster) throws IOException {
         write(home.resolve(NAME), cluster, true);
     }
 
@@ -97,17 +96,15 @@ final class SingleMemberFile {
         }
     }
 
-    private static LocalCluster parse(Path file, List<String> lines) throws StartRefused {
+    private static LocalCluster parse(Path file, List<String> stored) throws StartRefused {
         try {
-            boolean released = !lines.isEmpty() && lines.get(0).equals(RELEASED);
-            int firstGroup = released ? 5 : 6;
-            if (lines.size() <= firstGroup
+            List<String> lines = ReleasedSingleMember.presentLines(stored);
+            if (lines.size() <= FIRST_GROUP_LINE
                     || !lines.get(0).matches(FORMAT + "[1-9][0-9]{0,3}")
                     || !(lines.get(1).equals("new") || lines.get(1).equals("made"))) {
                 throw new IllegalArgumentException("its head is not " + FORMAT + Revisions.NEWEST);
             }
-            int revision =
-                    released ? Revisions.OLDEST : Integer.parseInt(lines.get(0).substring(FORMAT.length()));
+            int revision = Integer.parseInt(lines.get(0).substring(FORMAT.length()));
             if (revision > Revisions.NEWEST) {
                 throw new StartRefused(
                         ErrorCode.WRONG_VERSION,
@@ -118,9 +115,9 @@ final class SingleMemberFile {
                     hex(lines.get(2), 16),
                     List.of(hex(lines.get(3), 32)),
                     hex(lines.get(4), 32),
-                    released ? Ed25519Signer.newSeed() : hex(lines.get(5), 32),
-                    LocalCluster.numbered(lines.subList(firstGroup, lines.size())),
-                    released ? 1 : 0,
+                    hex(lines.get(5), 32),
+                    LocalCluster.numbered(lines.subList(FIRST_GROUP_LINE, lines.size())),
+                    ReleasedSingleMember.genesisEpoch(stored),
                     revision);
         } catch (IllegalArgumentException e) {
             throw new StartRefused(ErrorCode.STORAGE_FAILED, file + " is damaged: " + e.getMessage(), e);

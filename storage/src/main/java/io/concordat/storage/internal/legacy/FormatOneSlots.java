@@ -2,7 +2,7 @@ package io.concordat.storage.internal.legacy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.SlotFile;
-import io.concordat.engine.internal.log.FormatOneLog;
+import io.concordat.engine.internal.legacy.FormatOneLog;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.concordat.engine.internal.log;
+package io.concordat.engine.internal.legacy;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
@@ -13,6 +13,10 @@ import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.StorageException;
+import io.concordat.engine.internal.log.LogContents;
+import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.log.Watermark;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.RecordOp;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.concordat.node.internal.local;
+package io.concordat.node.internal.legacy;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Hash;
@@ -9,16 +9,20 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
+import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
+import io.concordat.node.internal.local.LocalCluster;
+import io.concordat.node.internal.local.SingleMemberFile;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.RocksDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,11 +32,33 @@ import java.util.TreeMap;
  * without an entry, and no entry is rewritten. The directory is converted only when it must change; until then the
  * earlier release can open it.
  */
-final class ReleasedSingleMember {
+public final class ReleasedSingleMember {
+    private static final int ADMIN_LINE = 5;
+
     private ReleasedSingleMember() {}
 
+    /** The epoch in which the logs begin, given the lines of the member's file. */
+    public static int genesisEpoch(List<String> lines) {
+        return wrote(lines) ? 1 : 0;
+    }
+
+    /** The lines of the member's file in the present format. An old file has no key of an administrator. */
+    public static List<String> presentLines(List<String> lines) {
+        if (!wrote(lines)) {
+            return lines;
+        }
+        List<String> present = new ArrayList<>(lines);
+        present.set(0, SingleMemberFile.FORMAT + Revisions.OLDEST);
+        present.add(Math.min(ADMIN_LINE, lines.size()), Ed25519Signer.newSeed().toHex());
+        return present;
+    }
+
+    private static boolean wrote(List<String> lines) {
+        return !lines.isEmpty() && lines.get(0).equals(SingleMemberFile.FORMAT + 1);
+    }
+
     /** {@code next}: the configuration of epoch 1. */
-    static EpochHistory history(LocalCluster cluster, Configuration next, int group) {
+    public static EpochHistory history(LocalCluster cluster, Configuration next, int group) {
         Handover handover = new Handover(
                 new GroupContext(cluster.id(), group, 0),
                 0,
@@ -54,17 +80,19 @@ final class ReleasedSingleMember {
         }
     }
 
-    /** {@code closed} has run on {@code home}, so its configuration has the rules under which the logs are executed. */
-    static void convert(Path home, LocalMember closed) throws IOException {
-        LocalCluster cluster = closed.local.cluster();
-        Configuration configuration = closed.newest();
+    /**
+     * A member has run on {@code home} and is closed. Its {@code configuration} has the rules under which the logs are
+     * executed, and {@code history} is that of its group 0.
+     */
+    public static void convert(Path home, LocalCluster cluster, Configuration configuration, EpochHistory history)
+            throws IOException {
         DataDirectory data = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), SingleMemberFile.MEMBER);
         try (RocksDisk disk = RocksDisk.open(data, true, 0, fresh -> {})) {
             data.markChanging();
             for (GroupDefinition group : configuration.groups()) {
                 EpochRecords.declareEntered(disk, history(cluster, configuration, group.id()));
             }
-            EpochsFile.write(data.path(), closed.history());
+            EpochsFile.write(data.path(), history);
             DurableFiles.sync(data.path());
             // Last: until now a start ignores all of this, and converts again.
             SingleMemberFile.converted(home, cluster);

@@ -1,4 +1,4 @@
-package io.concordat.node.internal.directory;
+package io.concordat.node.internal.legacy;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
@@ -6,7 +6,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.StorageException;
-import io.concordat.engine.internal.log.FormatOneLog;
+import io.concordat.engine.internal.legacy.FormatOneLog;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * with the client keys of that time. A member that has lost its data needs them again, so they are kept beside {@code
  * cluster.toml}. The file is equal at all members and holds no secret.
  */
-final class OriginFile {
+public final class OriginFile {
     /** Follows the engine's revision in the handshake, so that members with another first entry are refused. */
-    static final String REVISION_SUFFIX = " after data format 1 (each node needs the file origin)";
+    public static final String REVISION_SUFFIX = " after data format 1 (each node needs the file origin)";
 
     private static final Logger LOG = LoggerFactory.getLogger(OriginFile.class);
     private static final String TITLE = "concordat-origin 1\n";
@@ -35,13 +35,13 @@ final class OriginFile {
     private final Path file;
     private final ClusterFile cluster;
 
-    OriginFile(Path home, ClusterFile cluster) {
+    public OriginFile(Path home, ClusterFile cluster) {
         this.file = home.resolve("origin");
         this.cluster = cluster;
     }
 
     /** Gives empty logs their first entry, and writes the file if it is missing. Other clusters are not changed. */
-    void reconcile(DataDirectory directory, Disk disk) throws IOException {
+    public void reconcile(DataDirectory directory, Disk disk) throws IOException {
         Membership origin = find(directory, disk);
         if (origin == null) {
             return;

@@ -1,4 +1,4 @@
-package io.concordat.net.internal.trust;
+package io.concordat.net.internal.legacy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -19,7 +19,7 @@ public final class OldReleases {
      * The configuration in a hello after epoch 0. Only an old node compares it. It refuses, and logs the first key in
      * alphabetical order that differs.
      */
-    static SortedMap<String, String> refusedConfiguration(long epoch) {
+    public static SortedMap<String, String> refusedConfiguration(long epoch) {
         return new TreeMap<>(Map.of("a-newer-release-is-needed", "epoch " + epoch));
     }
 
@@ -34,7 +34,7 @@ public final class OldReleases {
      * Why an old client with this configuration would count replies wrongly; null if it would not. Under Raft it trusts
      * any one member. Under PBFT it needs f+1 of the voters that its file lists.
      */
-    static @Nullable RejectReason client(SortedMap<String, String> theirs, Roster roster, long epoch) {
+    public static @Nullable RejectReason client(SortedMap<String, String> theirs, Roster roster, long epoch) {
         String changed;
         if (!roster.protocol().equals(theirs.get("protocol"))) {
             changed = "the protocol is " + roster.protocol();
