@@ -11,7 +11,7 @@ import io.concordat.net.internal.client.DialQueue;
 import io.concordat.net.internal.frame.OutboundQueue;
 import io.concordat.net.internal.handshake.ClientHandshake;
 import io.concordat.net.internal.handshake.Connector;
-import io.concordat.net.internal.handshake.EpochExchange;
+import io.concordat.net.internal.handshake.EpochHandshake;
 import io.concordat.net.internal.handshake.EpochInbox;
 import io.concordat.net.internal.handshake.NodeAddresses;
 import io.concordat.net.internal.socket.IoLoops;
@@ -58,7 +58,7 @@ public final class NettyDialer implements ClientDialer {
     private final Map<Integer, DialQueue> queues = new ConcurrentHashMap<>();
     private final Connector connector;
     private final EpochInbox inbox;
-    private final EpochExchange exchange;
+    private final EpochHandshake exchange;
     private final Map<Integer, Visit> visits = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -96,7 +96,7 @@ public final class NettyDialer implements ClientDialer {
         connector =
                 new Connector(endpoint, loops, channels, new NodeAddresses(config.nodes(), ClusterMember::clientPort));
         inbox = new EpochInbox(endpoint, loops.worker("epochs-client"), this::follow);
-        exchange = new EpochExchange(endpoint, inbox);
+        exchange = new EpochHandshake(endpoint, inbox);
     }
 
     /**

@@ -7,7 +7,7 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.net.internal.client.ClientPort;
 import io.concordat.net.internal.handshake.Connector;
-import io.concordat.net.internal.handshake.EpochExchange;
+import io.concordat.net.internal.handshake.EpochHandshake;
 import io.concordat.net.internal.handshake.EpochInbox;
 import io.concordat.net.internal.handshake.HandshakeRateLimiter;
 import io.concordat.net.internal.handshake.NodeAddresses;
@@ -75,7 +75,7 @@ public final class NettyTransport implements Transport {
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final Connector connector;
     private final EpochInbox inbox;
-    private final EpochExchange exchange;
+    private final EpochHandshake exchange;
     private volatile @Nullable PeerPort peerRole;
     private volatile @Nullable ClientPort clientRole;
     private volatile @Nullable GuestService guests;
@@ -148,7 +148,7 @@ public final class NettyTransport implements Transport {
                 new Connector(endpoint, loops, channels, new NodeAddresses(config.peers(), ClusterMember::peerPort));
         // The node follows a history only after it has stored it.
         inbox = new EpochInbox(endpoint, loops.worker("epochs-node-" + config.self()), verified -> {});
-        exchange = new EpochExchange(endpoint, inbox);
+        exchange = new EpochHandshake(endpoint, inbox);
     }
 
     /**

@@ -35,10 +35,10 @@ import io.concordat.node.internal.forming.SelfPromotion;
 import io.concordat.node.internal.http.HttpPort;
 import io.concordat.node.internal.member.AddressTrial;
 import io.concordat.node.internal.member.HostedNode;
+import io.concordat.node.internal.member.LastingParts;
 import io.concordat.node.internal.member.MissedMove;
 import io.concordat.node.internal.member.NetworkEpochs;
 import io.concordat.node.internal.member.NodeEpochs;
-import io.concordat.node.internal.member.NodeParts;
 import io.concordat.node.internal.member.Resignation;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.ClusterConnection;
@@ -162,7 +162,7 @@ public final class RunningNode extends HostedNode {
             Configuration first = FirstConfiguration.of(directory.epochs().first(), catalog, disk, data.changing());
             transport = directory.transport(first, catalog, keys, data.migrated());
             transport.bind();
-            NodeParts parts = new NodeParts(
+            LastingParts parts = new LastingParts(
                     own.node(),
                     own.settings(),
                     catalog,

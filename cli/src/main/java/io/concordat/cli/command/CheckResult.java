@@ -7,7 +7,7 @@ import io.concordat.jepsen.check.Interpretation;
 import io.concordat.jepsen.check.Verdict;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.Operation;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.node.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,7 +119,7 @@ final class CheckResult {
                 fields.get("valid"),
                 fields.get("operations"),
                 nanos / 1e9,
-                Printable.escaped(file.toString()));
+                SafeText.escaped(file.toString()));
         output.result(fields, fields.containsKey("reason") ? line + "\n  " + fields.get("reason") : line);
         if (!output.json() && !understood.isEmpty()) {
             Output.say(printable(understood));
@@ -128,7 +128,7 @@ final class CheckResult {
     }
 
     static String printable(String text) {
-        return Printable.escaped(Printable.shortened(text, LONGEST_TEXT));
+        return SafeText.escaped(SafeText.shortened(text, LONGEST_TEXT));
     }
 
     private static Object valid(Judgement judgement) {

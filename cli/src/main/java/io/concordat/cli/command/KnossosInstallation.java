@@ -3,7 +3,7 @@ package io.concordat.cli.command;
 import io.concordat.cli.CommandFailed;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.FileErrors;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -173,7 +173,7 @@ final class KnossosInstallation {
     private static CommandFailed failure(String cause, String next) {
         return new CommandFailed(
                 ErrorCode.USAGE.name(),
-                "cannot get " + COORDINATE + ": " + Printable.escaped(cause),
+                "cannot get " + COORDINATE + ": " + SafeText.escaped(cause),
                 "",
                 next,
                 ErrorCode.USAGE.exit());

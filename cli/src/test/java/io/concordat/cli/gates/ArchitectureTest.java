@@ -23,6 +23,7 @@ import io.concordat.cli.gates.fixture.storage.Wall;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -123,6 +124,25 @@ class ArchitectureTest {
                 .toList();
         assertThat(exceptions.beyond(circles)).isEmpty();
         assertThat(exceptions.unused()).isEmpty();
+    }
+
+    /** A name should lead to one file. A released name must stay, so only the other classes are compared. */
+    @Test
+    void noTwoInternalClassesShareAName() throws IOException {
+        Set<String> released = new TreeSet<>();
+        try (Stream<Path> files =
+                Files.find(Path.of("src/test/resources/released"), 2, (file, any) -> file.endsWith("api.txt"))) {
+            for (Path api : files.toList()) {
+                released.addAll(Files.readAllLines(api));
+            }
+        }
+        assertThat(released).contains("io.concordat.Concordat");
+        Map<String, List<String>> byName = ours.stream()
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().endsWith("-info"))
+                .filter(type -> !released.contains(type.getName()))
+                .collect(Collectors.groupingBy(
+                        JavaClass::getSimpleName, Collectors.mapping(JavaClass::getName, Collectors.toList())));
+        assertThat(byName.values()).filteredOn(names -> names.size() > 1).isEmpty();
     }
 
     /** The generated parsers keep unknown fields, which can take 85 times their size in memory. */

@@ -1,6 +1,6 @@
 package io.concordat.jepsen.check;
 
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -34,7 +34,7 @@ public final class Html {
             if (c == '\n' || c == '\t') {
                 printable.appendCodePoint(c);
             } else {
-                Printable.append(printable, c);
+                SafeText.append(printable, c);
             }
         });
         return printable

@@ -2,7 +2,7 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.history.Edn;
 import io.concordat.jepsen.history.Operation;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,13 +27,13 @@ final class RecordingMistakes {
         List<String> notes = new ArrayList<>();
         readOfFailedUpdate(operations, failed, initial)
                 .ifPresent(read -> notes.add("only operations that ended with :fail wrote the value of "
-                        + Printable.excerpt(read.describe()) + "; after a timeout a client must record :info"));
+                        + SafeText.excerpt(read.describe()) + "; after a timeout a client must record :info"));
         operations.stream()
                 .filter(o -> isRead(o) && o.key() == null && o.argument() != null)
                 .filter(o -> !Objects.equals(o.argument(), o.result()))
                 .findFirst()
                 .ifPresent(read -> notes.add("the value in the call of a read, such as "
-                        + Printable.excerpt(Edn.write(read.argument()))
+                        + SafeText.excerpt(Edn.write(read.argument()))
                         + ", is not taken for a key; for several registers, call reads with [key nil]"));
         if (valuesInResults && operations.stream().anyMatch(o -> !o.completed() && !o.f().equals("read"))) {
             notes.add("an update without an answer stores the value of its call, which no read returns;"

@@ -1,7 +1,7 @@
 package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.history.Operation;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -113,7 +113,7 @@ public final class ViolationPage {
                     culprit ? "#dc2626" : o.required() ? "#6db6fe" : "#ffaa26",
                     x + 4,
                     y(o) + 4,
-                    Printable.shortened(label, 40));
+                    SafeText.shortened(label, 40));
         }
         for (int i = 0; i < attempts.size(); i++) {
             line(attempts.get(i), COLOURS.get(i % COLOURS.size()), i * 2 - 5);

@@ -1,6 +1,6 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
@@ -69,7 +69,7 @@ public final class Edn {
                 case '\n' -> out.append("\\n");
                 case '\t' -> out.append("\\t");
                 case '\r' -> out.append("\\r");
-                default -> Printable.append(out, c);
+                default -> SafeText.append(out, c);
             }
         }
         out.append('"');

@@ -2,7 +2,7 @@ package io.concordat.jepsen.history;
 
 import io.concordat.jepsen.history.Edn.EdnException;
 import io.concordat.jepsen.history.Edn.Keyword;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.HashMap;
@@ -53,7 +53,7 @@ final class EdnEvents {
                 others = 0;
             } else {
                 if (others++ == 0 && !(form instanceof Keyword || form instanceof String)) {
-                    flaw = in.expected("a keyword as a key, not " + Printable.excerpt(Edn.write(form)));
+                    flaw = in.expected("a keyword as a key, not " + SafeText.excerpt(Edn.write(form)));
                 }
                 valueFollows = !valueFollows && (form instanceof Keyword || form instanceof String);
             }

@@ -3,7 +3,7 @@ package io.concordat.jepsen.history;
 import io.concordat.jepsen.history.Edn.EdnException;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.Edn.Symbol;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -149,7 +149,7 @@ public final class EdnReader {
 
     private Symbol flawed(String expected, String found) {
         if (flaw == null) {
-            flaw = expected(expected + ", not " + Printable.excerpt(found));
+            flaw = expected(expected + ", not " + SafeText.excerpt(found));
         }
         return new Symbol(found);
     }

@@ -3,7 +3,7 @@ package io.concordat.jepsen.history;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.History.Notation;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -77,7 +77,7 @@ final class EventCollector {
             builder.accept(event);
         } catch (MalformedHistoryException e) {
             throw new MalformedHistoryException(
-                    "line " + line + ": " + Printable.excerpt(String.valueOf(e.getMessage())));
+                    "line " + line + ": " + SafeText.excerpt(String.valueOf(e.getMessage())));
         }
     }
 
@@ -117,7 +117,7 @@ final class EventCollector {
 
     private static MalformedHistoryException expected(String what, @Nullable Object found, long line) {
         return new MalformedHistoryException(
-                "line " + line + ": expected " + what + ", not " + Printable.excerpt(Edn.write(found)));
+                "line " + line + ": expected " + what + ", not " + SafeText.excerpt(Edn.write(found)));
     }
 
     private static long size(@Nullable Object value) {

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.concordat.jepsen.history.Edn.Keyword;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.io.IOException;
 import java.io.Reader;
 import java.math.BigDecimal;
@@ -48,7 +48,7 @@ final class JsonEvents {
             try {
                 reader.readAll(events);
             } catch (JsonProcessingException e) {
-                throw reader.expected("JSON within the limits: " + Printable.excerpt(e.getOriginalMessage()));
+                throw reader.expected("JSON within the limits: " + SafeText.excerpt(e.getOriginalMessage()));
             } catch (NumberFormatException | ArithmeticException e) {
                 throw reader.expected("a number with a smaller exponent");
             }

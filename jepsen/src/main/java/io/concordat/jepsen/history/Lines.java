@@ -1,7 +1,7 @@
 package io.concordat.jepsen.history;
 
 import io.concordat.jepsen.history.History.MalformedHistoryException;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.io.IOException;
 import java.io.Reader;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +65,7 @@ final class Lines {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw expected("a number of at most 64 bits as process, not " + Printable.excerpt(text));
+            throw expected("a number of at most 64 bits as process, not " + SafeText.excerpt(text));
         }
     }
 

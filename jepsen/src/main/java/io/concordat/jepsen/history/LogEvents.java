@@ -1,6 +1,6 @@
 package io.concordat.jepsen.history;
 
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.regex.Matcher;
@@ -115,7 +115,7 @@ final class LogEvents {
         }
         boolean errorMayFollow = in.peek() < ' ' || (type == HistoryEvent.Type.OK && !columns.startsWith("\t"));
         if (!errorMayFollow && in.peekPast() != -1) {
-            throw lines.expected("one value, not " + Printable.excerpt(columns.strip()));
+            throw lines.expected("one value, not " + SafeText.excerpt(columns.strip()));
         }
         return value;
     }

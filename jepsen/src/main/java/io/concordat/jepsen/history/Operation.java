@@ -1,7 +1,7 @@
 package io.concordat.jepsen.history;
 
 import io.concordat.jepsen.history.History.MalformedHistoryException;
-import io.concordat.jepsen.history.internal.Printable;
+import io.concordat.jepsen.history.internal.SafeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -85,11 +85,11 @@ public record Operation(
 
     public MalformedHistoryException malformed(String expected) {
         return new MalformedHistoryException(
-                "operation " + Printable.excerpt(describe()) + ": expected " + Printable.excerpt(expected));
+                "operation " + SafeText.excerpt(describe()) + ": expected " + SafeText.excerpt(expected));
     }
 
     public MalformedHistoryException unknownTo(String model) {
-        return new MalformedHistoryException("a " + model + " has no operation :" + Printable.excerpt(f));
+        return new MalformedHistoryException("a " + model + " has no operation :" + SafeText.excerpt(f));
     }
 
     /** As text: {@code 3: cas [1 2] -> ok}. */

@@ -51,9 +51,9 @@ public final class Nemeses {
             NodeFaults.memory(),
             RequestFaults.transfer(),
             RequestFaults.snapshot(),
-            ChangeFaults.members(),
-            ChangeFaults.settings(),
-            ChangeFaults.protocol(),
+            ChangeNemeses.members(),
+            ChangeNemeses.settings(),
+            ChangeNemeses.protocol(),
             ByzantineFault.nemesis(),
             RequestFaults.clientCrash(),
             RequestFaults.clientPause());
@@ -108,7 +108,7 @@ public final class Nemeses {
 
     /** Whether the user has named the nemesis that needs the nodes of PBFT under either protocol. */
     public static boolean switchesProtocols(List<Selection> chosen) {
-        return names(chosen, ChangeFaults.PROTOCOL);
+        return names(chosen, ChangeNemeses.PROTOCOL);
     }
 
     private static boolean names(List<Selection> chosen, String name) {

@@ -150,7 +150,7 @@ public final class TestRun {
                 + plan.time().toSeconds() + " s");
         Random random = new Random(plan.seed());
         try (Ticker ticker = new Ticker(() -> listener.progress(log.now() / 1_000_000, log.eventCount() / 2));
-                ClientThreads clients = new ClientThreads(cluster, workload, plan, log, random)) {
+                RunClients clients = new RunClients(cluster, workload, plan, log, random)) {
             long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
             boolean connected = false;
             while (!connected && stopped.getCount() > 0 && System.nanoTime() - deadline < 0) {

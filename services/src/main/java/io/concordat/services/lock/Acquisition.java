@@ -164,7 +164,7 @@ final class Acquisition {
     }
 
     private void take(long fence, int holds, long safeUntil) {
-        Lease lease;
+        HoldLease lease;
         do {
             lease = session.lease(request.key(), owner, fence);
             if (lease == null) {

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * late, so pass {@link #fence} to the resource that the lock protects. Thread-safe.
  */
 public final class HeldLock implements AutoCloseable {
-    private final Lease lease;
+    private final HoldLease lease;
     private final long acquisition;
     private final int holds;
     private final AtomicBoolean released = new AtomicBoolean();
     private volatile boolean resigned;
 
-    HeldLock(Lease lease, long acquisition, int holds) {
+    HeldLock(HoldLease lease, long acquisition, int holds) {
         this.lease = lease;
         this.acquisition = acquisition;
         this.holds = holds;

@@ -43,7 +43,7 @@ final class LockSession implements ClientSession.Listener {
     private final Clock clock;
     private final LockOptions options;
     private final ClusterTimeEstimate time;
-    private final Map<Holding, Lease> leases = new LinkedHashMap<>();
+    private final Map<Holding, HoldLease> leases = new LinkedHashMap<>();
     private final Map<Long, Consumer<LockEvent>> waiting = new LinkedHashMap<>();
     /** Events that came before the reply with their ticket. */
     private final Map<Long, LockEvent> early = new LinkedHashMap<>();
@@ -161,30 +161,30 @@ final class LockSession implements ClientSession.Listener {
 
     /** The lease of a granted hold, which all acquisitions of one owner share; null after the end of the session. */
     @Nullable
-    synchronized Lease lease(Bytes name, LockOwner owner, long fence) {
+    synchronized HoldLease lease(Bytes name, LockOwner owner, long fence) {
         if (ended) {
             return null;
         }
         Holding key = new Holding(name, owner.label());
-        Lease known = leases.get(key);
+        HoldLease known = leases.get(key);
         if (known != null && known.fence() == fence) {
             return known;
         }
-        Lease fresh = new Lease(this, name, owner, fence);
+        HoldLease fresh = new HoldLease(this, name, owner, fence);
         leases.put(key, fresh);
         return fresh;
     }
 
-    synchronized void remove(Lease lease) {
+    synchronized void remove(HoldLease lease) {
         leases.remove(lease.key(), lease);
     }
 
-    void lost(Lease lease) {
+    void lost(HoldLease lease) {
         CompletableFuture<Void> unused = report(lease);
     }
 
     /** Completes when the listeners have returned. */
-    private CompletableFuture<Void> report(Lease lease) {
+    private CompletableFuture<Void> report(HoldLease lease) {
         remove(lease);
         List<Runnable> listeners = lease.markLost();
         if (listeners == null) {
@@ -243,7 +243,7 @@ final class LockSession implements ClientSession.Listener {
             return;
         }
         if (decoded instanceof LockEvent.Lost lost) {
-            Lease lease;
+            HoldLease lease;
             synchronized (this) {
                 lease = leases.get(new Holding(lost.name(), lost.label()));
             }
@@ -276,7 +276,7 @@ final class LockSession implements ClientSession.Listener {
 
     /** Loses all locks and ends all waits. Completes when the listeners have returned. */
     CompletableFuture<Void> end() {
-        List<Lease> held;
+        List<HoldLease> held;
         Map<Long, Consumer<LockEvent>> waited;
         synchronized (this) {
             ended = true;

@@ -58,10 +58,10 @@ class EndedSessionTest {
     @Test
     void F37_aLeaseThatHasEndedIsNotTakenAgain() {
         Bytes name = Bytes.utf8("a");
-        Lease ended = session.lease(name, OWNER, 1);
+        HoldLease ended = session.lease(name, OWNER, 1);
         session.lost(ended);
         assertThat(ended.acquired(1, Long.MAX_VALUE)).isFalse();
-        Lease fresh = session.lease(name, OWNER, 1);
+        HoldLease fresh = session.lease(name, OWNER, 1);
         assertThat(fresh).isNotSameAs(ended);
         assertThat(fresh.acquired(1, Long.MAX_VALUE)).isTrue();
     }

@@ -39,8 +39,8 @@ public final class DivergenceWatch {
     /** A sleeping group takes part in one of so many rounds. */
     private static final int ROUNDS_ASLEEP = 30;
 
-    final StateComparison keyed;
-    final StateComparison structure;
+    final FingerprintComparison keyed;
+    final FingerprintComparison structure;
     private final String group;
     private final List<Integer> others;
 
@@ -71,8 +71,8 @@ public final class DivergenceWatch {
         this.quorum = roster.quorum();
         this.byzantine = byzantine;
         this.conditions = conditions;
-        this.keyed = new StateComparison(Fingerprint.KEYED_STATE, KEPT_BATCHES, others);
-        this.structure = new StateComparison(Fingerprint.OWN_STRUCTURE, KEPT_SAMPLES, others);
+        this.keyed = new FingerprintComparison(Fingerprint.KEYED_STATE, KEPT_BATCHES, others);
+        this.structure = new FingerprintComparison(Fingerprint.OWN_STRUCTURE, KEPT_SAMPLES, others);
     }
 
     boolean alone() {
@@ -100,7 +100,7 @@ public final class DivergenceWatch {
     public boolean confirmedFrom(long index) {
         return keyed.newestIndex() >= index
                 && Stream.of(keyed, structure)
-                        .filter(StateComparison::exists)
+                        .filter(FingerprintComparison::exists)
                         .allMatch(part -> (votes ? 1 : 0) + part.agreeingFrom(index, peers) >= quorum);
     }
 
@@ -147,7 +147,7 @@ public final class DivergenceWatch {
         SortedMap<Integer, Long> differing = new TreeMap<>();
         boolean confirmed = true;
         boolean lately = false;
-        for (StateComparison part : List.of(structure, keyed)) {
+        for (FingerprintComparison part : List.of(structure, keyed)) {
             SortedMap<Integer, Long> found = part.differing();
             found.keySet().retainAll(peers);
             // An outvoted member must not dispute the state of the few that are left of the quorum.

@@ -20,7 +20,7 @@ final class StructureSamples {
 
     private final Clock clock;
     private final StateHasher hasher;
-    private final StateComparison comparison;
+    private final FingerprintComparison comparison;
     private final Supplier<@Nullable FrozenGroup> state;
     private volatile long costNanos;
     private volatile boolean busy;
@@ -35,7 +35,7 @@ final class StructureSamples {
     private long indexAtTick;
 
     StructureSamples(
-            Clock clock, StateHasher hasher, StateComparison comparison, Supplier<@Nullable FrozenGroup> state) {
+            Clock clock, StateHasher hasher, FingerprintComparison comparison, Supplier<@Nullable FrozenGroup> state) {
         this.clock = clock;
         this.hasher = hasher;
         this.comparison = comparison;

@@ -30,7 +30,7 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
     private final Endpoint endpoint;
     private final PendingHandshakes pending;
     private final PortRole role;
-    private final EpochExchange exchange;
+    private final EpochHandshake exchange;
     private final @Nullable GuestService guests;
     private @Nullable ScheduledFuture<?> timeout;
     private boolean checked;
@@ -40,7 +40,7 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
             Endpoint endpoint,
             PendingHandshakes pending,
             PortRole role,
-            EpochExchange exchange,
+            EpochHandshake exchange,
             @Nullable GuestService guests) {
         this.endpoint = endpoint;
         this.pending = pending;

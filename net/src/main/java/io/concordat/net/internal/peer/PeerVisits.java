@@ -2,8 +2,8 @@ package io.concordat.net.internal.peer;
 
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.handshake.Connector;
-import io.concordat.net.internal.handshake.EpochExchange;
-import io.concordat.net.internal.handshake.EpochExchange.Outcome;
+import io.concordat.net.internal.handshake.EpochHandshake;
+import io.concordat.net.internal.handshake.EpochHandshake.Outcome;
 import io.concordat.net.internal.trust.Enrolment;
 import io.concordat.net.internal.trust.Enrolment.LastListing;
 import io.concordat.net.internal.trust.Hello.RejectReason;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a node opens an {@link EpochExchange}. Of two members only the lower number dials, and only to a known
+ * Decides when a node opens an {@link EpochHandshake}. Of two members only the lower number dials, and only to a known
  * key. So a member that has missed epochs, or was removed, would otherwise wait for ever. Thread-safe.
  */
 public final class PeerVisits {
@@ -33,7 +33,7 @@ public final class PeerVisits {
     private static final long REMOVED_PATIENCE = TimeUnit.DAYS.toNanos(1);
 
     private final Connector connector;
-    private final EpochExchange exchange;
+    private final EpochHandshake exchange;
     private final Map<Integer, Schedule> schedules = new HashMap<>();
 
     /** Exists while a node needs visits. Times are those of {@link System#nanoTime}. */
@@ -49,7 +49,7 @@ public final class PeerVisits {
         }
     }
 
-    public PeerVisits(Connector connector, EpochExchange exchange) {
+    public PeerVisits(Connector connector, EpochHandshake exchange) {
         this.connector = connector;
         this.exchange = exchange;
     }

@@ -14,7 +14,7 @@ import io.concordat.net.NettyTransport;
 import io.concordat.net.SettingValues;
 import io.concordat.net.TestCluster;
 import io.concordat.net.WireCounters;
-import io.concordat.net.internal.handshake.EpochExchange.Outcome;
+import io.concordat.net.internal.handshake.EpochHandshake.Outcome;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
@@ -105,7 +105,7 @@ class EpochExchangeTest {
                     loops,
                     new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE),
                     new NodeAddresses(Map.of(1, port), ClusterMember::peerPort));
-            return new EpochExchange(endpoint, new EpochInbox(endpoint, Runnable::run, history -> {}))
+            return new EpochHandshake(endpoint, new EpochInbox(endpoint, Runnable::run, history -> {}))
                     .visit(connector, 1)
                     .get();
         }

@@ -34,7 +34,7 @@ final class HttpListener implements AutoCloseable {
     private final Set<Channel> open = new LinkedHashSet<>();
 
     /** {@code pages} gets the path of a request. */
-    HttpListener(InetSocketAddress address, Function<String, HttpExchange.Answer> pages) throws IOException {
+    HttpListener(InetSocketAddress address, Function<String, SingleRequest.Answer> pages) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channel(NioServerSocketChannel.class)
@@ -43,7 +43,7 @@ final class HttpListener implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         admit(channel);
-                        channel.pipeline().addLast(new HttpServerCodec(), new HttpExchange(pages));
+                        channel.pipeline().addLast(new HttpServerCodec(), new SingleRequest(pages));
                     }
                 })
                 .bind(address)

@@ -10,7 +10,7 @@ import io.concordat.files.NodeFile;
 import io.concordat.node.Json;
 import io.concordat.node.NodeMetrics;
 import io.concordat.node.internal.directory.NodeDirectory;
-import io.concordat.node.internal.http.HttpExchange.Answer;
+import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.transport.wire.ClientWire.StatusReply;

@@ -4,9 +4,9 @@ import io.concordat.api.StateMachine;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.node.internal.member.LastingParts;
 import io.concordat.node.internal.member.NodeEpochs;
 import io.concordat.node.internal.member.NodeHeap;
-import io.concordat.node.internal.member.NodeParts;
 import io.concordat.transport.InProcessNetwork;
 import java.io.IOException;
 import java.util.function.Supplier;
@@ -16,7 +16,7 @@ final class LocalEpochs extends NodeEpochs {
     private final LocalSite site;
     private final InProcessNetwork network;
 
-    LocalEpochs(NodeParts parts, Configuration first, LocalSite site, InProcessNetwork network) {
+    LocalEpochs(LastingParts parts, Configuration first, LocalSite site, InProcessNetwork network) {
         super(parts, first, site.known(), false);
         this.site = site;
         this.network = network;

@@ -13,7 +13,7 @@ import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.NodeKeys;
 import io.concordat.node.internal.member.HostedNode;
-import io.concordat.node.internal.member.NodeParts;
+import io.concordat.node.internal.member.LastingParts;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.ClusterConnection;
 import io.concordat.runtime.ThreadRuntime;
@@ -63,7 +63,7 @@ final class LocalMember extends HostedNode {
         @Nullable LocalEpochs epochs = null;
         try {
             Libraries.check();
-            NodeParts parts = new NodeParts(
+            LastingParts parts = new LastingParts(
                     own.id(),
                     local.settings(),
                     own.machines(),

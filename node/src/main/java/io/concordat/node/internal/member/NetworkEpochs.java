@@ -37,7 +37,7 @@ public final class NetworkEpochs extends NodeEpochs {
     public volatile ClusterMember listening;
 
     public NetworkEpochs(
-            NodeParts parts,
+            LastingParts parts,
             Configuration first,
             NodeDirectory directory,
             DataDirectory data,

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEpochs.class);
 
-    public final NodeParts parts;
+    public final LastingParts parts;
     private final Configuration first;
     private final ProcessFacts facts;
     private final ChangeFeed firstFeed;
@@ -59,7 +59,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private long storedEpoch;
     private boolean closed;
 
-    public NodeEpochs(NodeParts parts, Configuration first, EpochHistory known, boolean tls) {
+    public NodeEpochs(LastingParts parts, Configuration first, EpochHistory known, boolean tls) {
         this.parts = parts;
         this.first = first;
         this.known = known;

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.function.LongSupplier;
 
 /** What the status reports of the process around a node. */
-record ProcessFacts(boolean tls, NodeParts parts, LongSupplier spareHeap) implements HostSetup.NodeFacts {
+record ProcessFacts(boolean tls, LastingParts parts, LongSupplier spareHeap) implements HostSetup.NodeFacts {
     @Override
     public double cpuSeconds() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

@@ -26,7 +26,7 @@ class HttpListenerTest {
     HttpListenerTest() throws IOException {
         listener = new HttpListener(address, path -> {
             server.complete(Thread.currentThread());
-            return HttpExchange.Answer.text(200, path);
+            return SingleRequest.Answer.text(200, path);
         });
     }
 

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A local limiter without its thread and without waiting, so that it also runs in virtual time. A call is decided from
- * reserved {@link Tokens} if they cover it, and by the group otherwise. Thread-safe; one thread calls {@link #step}.
+ * reserved {@link LocalTokens} if they cover it, and by the group otherwise. Thread-safe; one thread calls {@link #step}.
  */
 public final class Decider {
     /** A caller need not wait longer: the group then counts as unreachable. */
     public static final long PATIENCE_NANOS = WatchedLink.SILENCE_NANOS;
 
-    private static final long SWEEP_NANOS = Tokens.USABLE_NANOS / 8;
+    private static final long SWEEP_NANOS = LocalTokens.USABLE_NANOS / 8;
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long IDLE_WHILE_WARMING_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** Names that are used only once must not multiply the renewals without a bound. */
@@ -36,7 +36,7 @@ public final class Decider {
     private final String prefix;
     private final LongSupplier clock;
     private final Renewer renewer;
-    private final ConcurrentHashMap<String, Tokens> names = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, LocalTokens> names = new ConcurrentHashMap<>();
     private long swept;
     private volatile long newNameAt;
     private volatile boolean closed;
@@ -62,7 +62,7 @@ public final class Decider {
         if (closed) {
             return Verdict.UNAVAILABLE;
         }
-        Tokens tokens = tokens(name);
+        LocalTokens tokens = tokens(name);
         long now = clock.getAsLong();
         if (tokens.spend(cost, now)) {
             return Verdict.ADMITTED;
@@ -74,19 +74,19 @@ public final class Decider {
         return tokens.refuses(cost, now) ? Verdict.OVER_LIMIT : null;
     }
 
-    private Tokens tokens(String name) {
-        Tokens known = names.get(name);
+    private LocalTokens tokens(String name) {
+        LocalTokens known = names.get(name);
         return known != null ? known : names.computeIfAbsent(name, this::newTokens);
     }
 
-    private Tokens newTokens(String name) {
+    private LocalTokens newTokens(String name) {
         Bytes whole = Bytes.utf8(prefix + name);
         if (!nameLimit.get().allows(whole)) {
             throw wrongName(whole);
         }
         long now = clock.getAsLong();
         newNameAt = now;
-        return new Tokens(whole, now, renewer::add);
+        return new LocalTokens(whole, now, renewer::add);
     }
 
     private IllegalArgumentException wrongName(Bytes whole) {
@@ -103,7 +103,7 @@ public final class Decider {
         return verdict;
     }
 
-    private void take(Tokens tokens, long cost, CompletableFuture<Verdict> verdict, boolean first) {
+    private void take(LocalTokens tokens, long cost, CompletableFuture<Verdict> verdict, boolean first) {
         if (verdict.isDone()) {
             return;
         }
@@ -134,7 +134,7 @@ public final class Decider {
     }
 
     /** The tokens that the group lacked may be reserved for this very process. */
-    private void refused(Tokens tokens, long cost, Decision decision, CompletableFuture<Verdict> verdict) {
+    private void refused(LocalTokens tokens, long cost, Decision decision, CompletableFuture<Verdict> verdict) {
         if (verdict.isDone()) {
             return;
         }
@@ -150,7 +150,7 @@ public final class Decider {
         }
     }
 
-    private void undecided(Tokens tokens, @Nullable LimiterReply reply, CompletableFuture<Verdict> verdict) {
+    private void undecided(LocalTokens tokens, @Nullable LimiterReply reply, CompletableFuture<Verdict> verdict) {
         if (new LimiterReply.Refused(ErrorCode.NO_LIMIT).equals(reply)) {
             verdict.completeExceptionally(new IllegalStateException("no limit is stored for '" + tokens.name.toUtf8()
                     + "': store one for this name or a prefix with LimiterClient.store or `concordat limit set`"));
@@ -185,7 +185,7 @@ public final class Decider {
         if (!closed && (!names.isEmpty() || link.inOutage(now)) && link.needsProbe(now)) {
             renewer.probe();
         }
-        return sent ? 0 : Tokens.ROUND_NANOS;
+        return sent ? 0 : LocalTokens.ROUND_NANOS;
     }
 
     /** Admits nothing more. Further steps give the unused tokens back. */

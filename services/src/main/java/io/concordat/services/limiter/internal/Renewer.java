@@ -33,7 +33,7 @@ final class Renewer {
     private final LongSupplier clock;
     private final Runnable wake;
     private final Supplier<NameLimit> nameLimit;
-    private final ConcurrentLinkedQueue<Tokens> due = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<LocalTokens> due = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     /** Until then the group is taken to run engine revision 2, which has no {@link Lease}. */
     private volatile long leasesFrom;
@@ -48,7 +48,7 @@ final class Renewer {
         this.leasesFrom = clock.getAsLong();
     }
 
-    void add(Tokens tokens) {
+    void add(LocalTokens tokens) {
         due.add(tokens);
         wake.run();
     }
@@ -64,11 +64,11 @@ final class Renewer {
             return false;
         }
         boolean lease = now - leasesFrom >= 0;
-        List<Tokens> some = new ArrayList<>();
+        List<LocalTokens> some = new ArrayList<>();
         List<Renew.Share> requests = new ArrayList<>();
         int bytes = 0;
         while (some.size() < LimiterRequest.MAX_RENEWALS && bytes < MAX_COMMAND_BYTES && !due.isEmpty()) {
-            Tokens tokens = due.remove();
+            LocalTokens tokens = due.remove();
             Renew.Share request = tokens.request(now, lease);
             if (!nameLimit.get().allows(tokens.name)) {
                 // The group would refuse the whole command, with the renewals of all other names.
@@ -79,7 +79,7 @@ final class Renewer {
             requests.add(request);
             bytes += SHARE_BYTES + tokens.name.length();
         }
-        Renew renew = new Renew(holder, Tokens.TTL_NANOS, requests);
+        Renew renew = new Renew(holder, LocalTokens.TTL_NANOS, requests);
         inFlight.incrementAndGet();
         CompletableFuture<Void> unused = link.submit(lease ? Lease.encode(renew) : renew.encode())
                 .thenAccept(outcome -> {
@@ -90,7 +90,7 @@ final class Renewer {
         return true;
     }
 
-    private void ended(List<Tokens> some, List<Renew.Share> requests, Outcome outcome, boolean lease) {
+    private void ended(List<LocalTokens> some, List<Renew.Share> requests, Outcome outcome, boolean lease) {
         long now = clock.getAsLong();
         LimiterReply reply = reply(outcome);
         boolean unknownKind = lease && new LimiterReply.Refused(ErrorCode.MALFORMED).equals(reply);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client spends only tokens that the group still reserves for it. */
 class TokensTest {
-    private final Tokens tokens = new Tokens(Bytes.utf8("api"), 0, due -> {});
+    private final LocalTokens tokens = new LocalTokens(Bytes.utf8("api"), 0, due -> {});
 
     private void granted(long answeredAt) {
         CompletableFuture<Void> unused = tokens.answered(tokens.request(0, true), new Granted(0, 10, 0), answeredAt);
@@ -22,8 +22,8 @@ class TokensTest {
     void aReservationCountsFromTheRequestHoweverLateTheAnswerIs(long answeredAt) {
         granted(answeredAt);
 
-        assertThat(tokens.spend(1, Tokens.USABLE_NANOS - 1)).isTrue();
-        assertThat(tokens.spend(1, Tokens.USABLE_NANOS)).isFalse();
+        assertThat(tokens.spend(1, LocalTokens.USABLE_NANOS - 1)).isTrue();
+        assertThat(tokens.spend(1, LocalTokens.USABLE_NANOS)).isFalse();
     }
 
     @ParameterizedTest

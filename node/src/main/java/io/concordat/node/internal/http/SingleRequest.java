@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers the first request of a connection and closes it. Netty's decoder bounds the size of the request. */
-final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
+    private static final Logger LOG = LoggerFactory.getLogger(SingleRequest.class);
     private static final int REQUEST_SECONDS = 5;
     private static final int ANSWER_SECONDS = 30;
     /** The status page shows texts of other members. Even as markup, they could run and load nothing. */
@@ -45,7 +45,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    HttpExchange(Function<String, Answer> pages) {
+    SingleRequest(Function<String, Answer> pages) {
         super(HttpObject.class);
         this.pages = pages;
     }

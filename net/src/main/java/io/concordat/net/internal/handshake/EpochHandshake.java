@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Certificates prove themselves, so they are taken from any sender. They name keys and addresses, so they are sent
  * only to a key that an epoch has enrolled for a node, or that the newest one enrols for a client.
  */
-public final class EpochExchange {
+public final class EpochHandshake {
     /** Room for a configuration, and for the part of a history that {@link EpochHistory#after} returns. */
     private static final int FRAME_BYTES = 3 * Configuration.MAX_BYTES;
 
@@ -45,7 +45,7 @@ public final class EpochExchange {
      */
     public record Outcome(int node, long epoch, boolean news, @Nullable RejectReason refusal) {}
 
-    public EpochExchange(Endpoint endpoint, EpochInbox inbox) {
+    public EpochHandshake(Endpoint endpoint, EpochInbox inbox) {
         this.endpoint = endpoint;
         this.inbox = inbox;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A reservation ends by cluster time. The client stops using it earlier: it measures from before the request was
  * sent, allows for a clock that is 1 % slow, and subtracts the time that a Byzantine primary could gain.
  */
-final class Tokens {
+final class LocalTokens {
     static final long TTL_NANOS = TimeUnit.SECONDS.toNanos(2);
     static final long USABLE_NANOS = TTL_NANOS / 100 * 98 - ClusterTime.SURPLUS_NANOS;
     static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -33,7 +33,7 @@ final class Tokens {
     final Bytes name;
     final RefusalBudget refusals = new RefusalBudget();
 
-    private final Consumer<Tokens> due;
+    private final Consumer<LocalTokens> due;
     private final AtomicLong tokens = new AtomicLong();
     private volatile long usableUntil;
     /** With so few tokens, a renewal is requested. */
@@ -65,7 +65,7 @@ final class Tokens {
     private long roundNanos = ROUND_NANOS;
 
     /** {@code due}: is given this when it needs a renewal, and must then call {@link #request} once. */
-    Tokens(Bytes name, long now, Consumer<Tokens> due) {
+    LocalTokens(Bytes name, long now, Consumer<LocalTokens> due) {
         this.name = name;
         this.due = due;
         this.usableUntil = now;

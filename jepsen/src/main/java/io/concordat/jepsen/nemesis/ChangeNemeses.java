@@ -11,11 +11,11 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /** Changes of the running cluster. Each nemesis is an administrator of its own, so their changes compete. */
-final class ChangeFaults {
+final class ChangeNemeses {
     static final String PROTOCOL = "protocol";
     private static final int PBFT_NODES = 4;
 
-    private ChangeFaults() {}
+    private ChangeNemeses() {}
 
     static Nemesis members() {
         Injection injection = (context, target) -> {
@@ -53,7 +53,7 @@ final class ChangeFaults {
             case 1 -> admin -> admin.set("pbft.checkpoint-interval", Integer.toString(16 + drawn % 49));
             case 2 -> admin -> admin.set("limits.name-bytes", Integer.toString(256 + drawn));
             case 3 -> admin -> admin.set("raft.lease", Boolean.toString(!leases(admin.configuration())));
-            default -> ChangeFaults::addOrRevokeClient;
+            default -> ChangeNemeses::addOrRevokeClient;
         };
     }
 

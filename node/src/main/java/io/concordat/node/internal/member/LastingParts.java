@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param own its settings that other nodes need not share
  * @param refusals what its transport has refused or dropped
  */
-public record NodeParts(
+public record LastingParts(
         int self,
         Settings own,
         MachineCatalog machines,

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The time until which a hold is safe, and its renewal. All acquisitions of one owner share it. */
-final class Lease {
+final class HoldLease {
     private final LockSession session;
     private final Bytes name;
     private final LockOwner owner;
@@ -31,7 +31,7 @@ final class Lease {
     private Loop.@Nullable Timer watch;
     private Loop.@Nullable Timer renewal;
 
-    Lease(LockSession session, Bytes name, LockOwner owner, long fence) {
+    HoldLease(LockSession session, Bytes name, LockOwner owner, long fence) {
         this.session = session;
         this.name = name;
         this.owner = owner;

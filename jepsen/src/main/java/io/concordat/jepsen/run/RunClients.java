@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of a run, each on its own thread: a client connects, works, and connects anew after it has crashed. */
-final class ClientThreads implements NemesisContext.Clients, AutoCloseable {
+final class RunClients implements NemesisContext.Clients, AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final TestedCluster cluster;
@@ -28,7 +28,7 @@ final class ClientThreads implements NemesisContext.Clients, AutoCloseable {
     private final List<Client> clients = new ArrayList<>();
 
     /** Starts them. */
-    ClientThreads(TestedCluster cluster, ClusterWorkload workload, RunPlan plan, RunLog log, Random random) {
+    RunClients(TestedCluster cluster, ClusterWorkload workload, RunPlan plan, RunLog log, Random random) {
         this.cluster = cluster;
         this.workload = workload;
         this.plan = plan;

@@ -3,8 +3,8 @@ package io.concordat.jepsen.history.internal;
 import java.util.HexFormat;
 
 /** Makes text from a history safe for a terminal or a page. */
-public final class Printable {
-    private Printable() {}
+public final class SafeText {
+    private SafeText() {}
 
     /** Escapes control characters, line separators, direction overrides and unpaired surrogates. */
     public static String escaped(String text) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Compares the fingerprints of one part of the state with those of the peers, always at equal indexes. A replica that
  * is ahead looks up its own older value. One that is behind keeps the peer's until it reaches that index. Thread-safe.
  */
-final class StateComparison {
+final class FingerprintComparison {
     /** Of each peer, to find an index that several of them have reported. */
     private static final int KEPT_REPORTS = 16;
 
@@ -57,7 +57,7 @@ final class StateComparison {
         }
     }
 
-    StateComparison(int part, int kept, List<Integer> others) {
+    FingerprintComparison(int part, int kept, List<Integer> others) {
         this.part = part;
         this.indexes = new long[kept];
         this.values = new long[kept];
