@@ -126,7 +126,7 @@ class ArchitectureTest {
         assertThat(exceptions.unused()).isEmpty();
     }
 
-    /** A name should lead to one file. A released name must stay, so only the other classes are compared. */
+    /** A name should lead to one file. Released names must stay, and generated ones are not ours to choose. */
     @Test
     void noTwoInternalClassesShareAName() throws IOException {
         Set<String> released = new TreeSet<>();
@@ -139,7 +139,8 @@ class ArchitectureTest {
         assertThat(released).contains("io.concordat.Concordat");
         Map<String, List<String>> byName = ours.stream()
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().endsWith("-info"))
-                .filter(type -> !released.contains(type.getName()))
+                .filter(type -> !released.contains(type.getName())
+                        && !type.getPackageName().endsWith(".wire"))
                 .collect(Collectors.groupingBy(
                         JavaClass::getSimpleName, Collectors.mapping(JavaClass::getName, Collectors.toList())));
         assertThat(byName.values()).filteredOn(names -> names.size() > 1).isEmpty();

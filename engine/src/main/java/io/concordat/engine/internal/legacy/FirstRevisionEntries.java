@@ -55,7 +55,7 @@ public final class FirstRevisionEntries {
         return areOldFacts(stored) ? with(stored, EXPIRE_AFTER) : stored;
     }
 
-    /** A failed timer stopped the replicas of revision 1. They executed nothing after it, so the revision ends there. */
+    /** A failed timer stopped the replicas of revision 1, so that revision ends there. */
     static Bytes oldFacts(Bytes present) {
         return present.u64(EXPIRE_AFTER) == 0 ? without(present, EXPIRE_AFTER) : present;
     }

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A checksum of one part of a replica's state after the batch {@code index}, or of its rules.
  *
- * <p>It travels as {@link SnapshotMessage.Absent}, with a tag and the value in place of the manifest's hash. Earlier releases ignore
- * that message, because they have asked for no such snapshot. They would report a new kind as malformed.
+ * <p>It travels as {@link SnapshotMessage.Absent}, with a tag and the value in place of the manifest's hash.
+ * Earlier releases ignore that message, because they have asked for no such snapshot. They would report a new kind as
+ * malformed.
  */
 public record Fingerprint(int part, long index, long value) implements SnapshotMessage {
     public static final int KEYED_STATE = 0;

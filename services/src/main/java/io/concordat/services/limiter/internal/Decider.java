@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A local limiter without its thread and without waiting, so that it also runs in virtual time. A call is decided from
- * reserved {@link LocalTokens} if they cover it, and by the group otherwise. Thread-safe; one thread calls {@link #step}.
+ * reserved {@link LocalTokens} if they cover it, and by the group otherwise. Thread-safe; one thread calls
+ * {@link #step}.
  */
 public final class Decider {
     /** A caller need not wait longer: the group then counts as unreachable. */
