@@ -14,6 +14,7 @@ import io.concordat.client.ClientException;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
@@ -226,7 +227,8 @@ public final class TestCluster implements AutoCloseable {
      */
     public void assertEqualStates() {
         List<Node> all = runningNodes();
-        boolean majority = all.size() > clients.history().roster().members().size() / 2;
+        int size = clients.history().roster().members().size();
+        boolean majority = all.size() >= FaultModel.CRASH.quorum(size);
         long deadline = System.nanoTime() + CATCH_UP.toNanos();
         diagnoses.forEach((group, diagnosis) -> {
             List<Node> members = hosting(all, group);

@@ -2,7 +2,7 @@ package io.concordat.simulation.internal.invariants;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.config.Membership.Quorum;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.HardState;
@@ -175,7 +175,7 @@ public final class ReplicationInvariants {
         }
         int found = holders;
         checks.require(
-                found >= Quorum.majority(nodes),
+                found >= FaultModel.CRASH.quorum(nodes),
                 "committed-by-majority",
                 () -> "node " + node + " executes entry " + index + ", which " + found + " of " + nodes
                         + " have synced");
@@ -313,7 +313,7 @@ public final class ReplicationInvariants {
             last = view;
         }
         int found = changes;
-        int most = Quorum.byzantineFaults(nodes) + 1;
+        int most = FaultModel.BYZANTINE.oneCorrect(nodes);
         checks.require(
                 found <= most,
                 "few-view-changes",
