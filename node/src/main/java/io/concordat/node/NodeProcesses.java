@@ -95,7 +95,12 @@ public final class NodeProcesses {
         return homes.first();
     }
 
-    /** The newest epochs that the directory or one of its nodes has stored. */
+    /**
+     * The newest epochs that the directory or one of its nodes has stored.
+     *
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
+     */
+    @Deprecated
     @SuppressWarnings("exports") // for the other modules of Concordat
     public EpochHistory history() {
         return homes.history();
