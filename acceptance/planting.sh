@@ -25,7 +25,7 @@ build_scratch() {
   say "building the scratch copy"
   rm -rf "$SCRATCH"
   mkdir -p "$SCRATCH"
-  (cd "$ROOT" && git ls-files -zco --exclude-standard | xargs -0 tar cf - 2> /dev/null) | tar xf - -C "$SCRATCH"
+  (cd "$ROOT" && git ls-files -zco --exclude-standard | tar cf - --null --ignore-failed-read -T - 2> /dev/null) | tar xf - -C "$SCRATCH"
   (cd "$SCRATCH" && maven -Pfast -Dspotless.check.skip -DskipTests -pl cli -am test-compile \
     org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath \
     -Dmdep.includeScope=test -Dmdep.outputFile=target/tests-classpath) || { tail -n 20 "$STATE/build.log" >&2; return 1; }
