@@ -10,7 +10,9 @@
   <name>Concordat cli</name>
   <properties>
     <!-- Much of the time of these tests is waiting for clusters. -->
-    <forkCount>2</forkCount>
+    <forkCount>3</forkCount>
+    <!-- The long tests of "released" and "process" begin first, so that no fork ends long after the others. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <test.module.arguments>"-Dconcordat.shared-classes=${project.build.directory}/shared-classes"</test.module.arguments>
     <!-- Only a build without tests packs the archive; see the profiles. -->
     <assembly.skipAssembly>true</assembly.skipAssembly>

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Keys, addresses and configuration of a small cluster whose ports are chosen by the kernel. Closes what it made. */
@@ -74,7 +75,7 @@ public final class TestCluster implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("what was awaited did not come");
             }
-            Thread.yield();
+            LockSupport.parkNanos(1_000_000);
         }
     }
 

@@ -93,6 +93,7 @@ class ChangingClusterTest {
         int count = 0;
         while (writes.get()) {
             assertThat(ledger.submit(Bytes.utf8("x")).join().orThrow().toUtf8()).isEqualTo(Integer.toString(++count));
+            Eventually.pace();
         }
         return count;
     }

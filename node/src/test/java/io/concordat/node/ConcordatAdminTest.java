@@ -93,6 +93,7 @@ class ConcordatAdminTest {
                     while (running.get()) {
                         assertThat(client.counters().add("n", 1).join().orThrow())
                                 .isEqualTo(added.incrementAndGet());
+                        Eventually.pace();
                     }
                 },
                 task -> new Thread(task).start());

@@ -12,9 +12,15 @@ public final class Eventually {
 
     public static void eventually(String what, BooleanSupplier holds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!holds.getAsBoolean()) {
+        for (long asked = System.nanoTime(); !holds.getAsBoolean(); asked = System.nanoTime()) {
             assertThat(deadline - System.nanoTime()).as(what).isPositive();
-            LockSupport.parkNanos(2_000_000);
+            // A question may cost as much as the awaited change, and must leave it most of the processor.
+            LockSupport.parkNanos(Math.min(200_000_000, 5_000_000 + 2 * (System.nanoTime() - asked)));
         }
+    }
+
+    /** Between the commands of a load in the background, which would otherwise take a whole processor. */
+    public static void pace() {
+        LockSupport.parkNanos(20_000_000);
     }
 }

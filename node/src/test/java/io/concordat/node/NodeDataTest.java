@@ -113,9 +113,8 @@ class NodeDataTest {
     void D1_aFirstIdentityThatIsCopiedAgainDeletesNoLog() throws Exception {
         Path first = Files.copy(identity, temporary.resolve("IDENTITY"));
         try (RunningNode running = start()) {
-            while (running.status("main").leader() == 0) {
-                Thread.onSpinWait(); // its first entry is in the log when it leads
-            }
+            // Its first entry is in the log when it leads.
+            Eventually.eventually("it leads", () -> running.status("main").leader() != 0);
         }
         try (RunningNode running = start()) {
             assertThat(running.entry().node()).isEqualTo(1);

@@ -34,12 +34,9 @@ class DeterminismTest {
             assertThat(other.traceHash()).isEqualTo(one.traceHash());
             assertThat(other.events()).isEqualTo(one.events());
         }
-    }
-
-    @Test
-    void differentSeedsGoDifferentWays() {
-        assertThat(simulation().run(1).traceHash())
-                .isNotEqualTo(simulation().run(2).traceHash());
+        assertThat(first.get(0).join().traceHash())
+                .as("another seed")
+                .isNotEqualTo(first.get(1).join().traceHash());
     }
 
     @Test
@@ -116,11 +113,11 @@ class DeterminismTest {
                 .nodes(4)
                 .byzantine(1, "any-field")
                 .faults("none")
-                .time(Duration.ofSeconds(1));
+                .time(Duration.ofMillis(Seeds.last(400, 1_000)));
         return simulation().run(4).traceHash() ^ attacked.run(46).traceHash();
     }
 
     private static Simulation simulation() {
-        return Simulation.of(new RaftFactory()).time(Duration.ofSeconds(5));
+        return Simulation.of(new RaftFactory()).time(Duration.ofSeconds(Seeds.last(3, 5)));
     }
 }

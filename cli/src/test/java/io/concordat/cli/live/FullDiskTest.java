@@ -1,5 +1,6 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
@@ -102,13 +103,10 @@ class FullDiskTest {
 
     /** The watch looks four times a second. A write that is under way meanwhile may have an unknown outcome. */
     private static void awaitAllFull(TestCluster cluster) {
-        for (int i = 0; i < 200; i++) {
-            if (cluster.json("status").exits(0).objects().stream()
-                    .allMatch(n -> String.valueOf(n.get("conditions")).contains("disk-full"))) {
-                return;
-            }
-        }
-        throw new AssertionError("not all nodes notice that the disk is down to its reserve");
+        eventually(
+                "all nodes notice that the disk is down to its reserve",
+                () -> cluster.json("status").exits(0).objects().stream()
+                        .allMatch(n -> String.valueOf(n.get("conditions")).contains("disk-full")));
     }
 
     /** While leaders whose disks are full hand over to each other there may be none to say why. */

@@ -1,5 +1,6 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,12 +13,9 @@ import io.concordat.node.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,14 +49,6 @@ class JoinTest {
         return Ran.json("join", token, directory.toString(), "--no-start");
     }
 
-    private static void await(BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMinutes(1));
-            LockSupport.parkNanos(100_000_000);
-        }
-    }
-
     private List<String> roles() {
         return cluster.json("member ls").exits(0).objects().stream()
                 .map(row -> row.get("node") + " " + row.get("role"))
@@ -76,7 +66,7 @@ class JoinTest {
         assertThat(home.resolve("again")).doesNotExist();
 
         cluster.start(2);
-        await(() -> roles().equals(List.of("1 voter", "2 voter")));
+        eventually("the cluster has changed", () -> roles().equals(List.of("1 voter", "2 voter")));
         cluster.json("leader transfer 2 --timeout 30s").exits(0);
         cluster.json("member remove 1").exits(0);
         cluster.stop(1);
@@ -151,7 +141,8 @@ class JoinTest {
     @Test
     void anExpiredTokenIsRefusedAndAnotherOneTakesItsPlace() {
         String expired = token(" --ttl 1s");
-        await(() -> Instant.now().isAfter(JoinToken.parse(expired).expires()));
+        eventually("the cluster has changed", () -> Instant.now()
+                .isAfter(JoinToken.parse(expired).expires()));
         assertThat((String) join(expired, cluster.home(2)).exits(8).error().get("message"))
                 .contains("has expired");
 

@@ -1,11 +1,11 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -57,14 +57,9 @@ class LeaderTransferTest {
         assertThat(saved.keySet()).containsExactly("index");
         assertThat((Long) saved.get("index")).isPositive();
         // The answer follows the sync of the snapshot. The log refers to it one sync later.
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (cluster.json("status").exits(0).objects().stream()
-                .noneMatch(n ->
-                        "leader".equals(n.get("role")) && (Long) n.get("snapshotIndex") >= (Long) saved.get("index"))) {
-            assertThat(System.nanoTime())
-                    .as("the leader's log refers to the snapshot")
-                    .isLessThan(deadline);
-        }
+        eventually("the leader's log refers to the snapshot", () -> cluster.json("status").exits(0).objects().stream()
+                .anyMatch(n ->
+                        "leader".equals(n.get("role")) && (Long) n.get("snapshotIndex") >= (Long) saved.get("index")));
     }
 
     @Test

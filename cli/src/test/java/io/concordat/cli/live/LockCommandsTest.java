@@ -1,5 +1,6 @@
 package io.concordat.cli.live;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
@@ -97,10 +98,9 @@ class LockCommandsTest {
         String second = (String) acquired("b --ttl 60s").get("session");
         // In a process of its own: this one's stdout belongs to one command at a time.
         Process waiting = process("acquire", "b", "--session", first);
-        long deadline = System.nanoTime() + 20_000_000_000L;
-        while (!cluster.text("lock graph").exits(0).out().contains(first + " waits for b, held by " + second)) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-        }
+        eventually(
+                "the first waits",
+                () -> cluster.text("lock graph").exits(0).out().contains(first + " waits for b, held by " + second));
         assertThat(cluster.text("lock graph -o mermaid").out()).contains("-- \"b\" -->");
         Ran refused = cluster.json("lock acquire a --session " + second).exits(5);
         assertThat(refused.error()).containsEntry("error", "DEADLOCK");
@@ -125,10 +125,9 @@ class LockCommandsTest {
     }
 
     private static void awaitWaiters(int count) {
-        long deadline = System.nanoTime() + 30_000_000_000L;
-        while ((Long) cluster.json("lock info busy").exits(0).object().get("waiting") != count) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-        }
+        eventually(
+                count + " wait",
+                () -> (Long) cluster.json("lock info busy").exits(0).object().get("waiting") == count);
     }
 
     private static Process process(String... arguments) throws IOException {

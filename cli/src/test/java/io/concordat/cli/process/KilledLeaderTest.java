@@ -1,11 +1,13 @@
 package io.concordat.cli.process;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.node.NodeProcesses;
 import io.concordat.node.PortAllocator;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -17,21 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** The story of the first five minutes, with processes that die: nothing acknowledged is lost. */
 @Tag("process")
 class KilledLeaderTest {
-    private static final long CATCH_UP_NANOS = Duration.ofSeconds(20).toNanos();
-
     @TempDir
     Path home;
 
     private Shell shell;
 
     @BeforeEach
-    void initAndUp() throws Exception {
+    void init() throws Exception {
         shell = new Shell(home);
         shell.inProcess("init ./c --set jvm.heap=128MiB --base-port " + PortAllocator.freeRun(30))
                 .exits(0);
-        assertThat(shell.concordat("cluster up c -o json").exits(0).object())
-                .containsEntry("started", List.of(1L, 2L, 3L))
-                .containsEntry("nodes", 3L);
     }
 
     @AfterEach
@@ -41,6 +38,7 @@ class KilledLeaderTest {
 
     @Test
     void theOthersGoOnAndItCatchesUp() throws Exception {
+        upNamesANodeWithAnotherSettingAndStartsItOnceItIsCorrected();
         shell.inProcess("counter add hits 5 --cluster ./c --timeout 30s").exits(0);
         long leader = leader();
         long pid = pid(leader);
@@ -75,6 +73,7 @@ class KilledLeaderTest {
     @Tag("nightly")
     @Test
     void aNodeWithoutItsDiskLogsOnceThatItsStateIsLostAndOnceThatItHasRecovered() throws Exception {
+        shell.concordat("cluster up c").exits(0);
         shell.inProcess("counter add hits 5 --cluster ./c --timeout 30s").exits(0);
         long leader = leader();
         shell.run("kill -9 $(cat c/node-" + leader + "/pid)").exits(0);
@@ -83,14 +82,26 @@ class KilledLeaderTest {
         shell.inProcess("counter add hits 2 --cluster ./c --timeout 30s").exits(0);
 
         shell.concordat("cluster up c").exits(0);
-        long deadline = System.nanoTime() + CATCH_UP_NANOS;
-        while (countLogLines(leader, "has recovered its state") == 0) {
-            assertThat(System.nanoTime()).as("the lost state is recovered").isLessThan(deadline);
-        }
+        eventually("the lost state is recovered", () -> countLogLines(leader, "has recovered its state") > 0);
         assertThat(countLogLines(leader, "has recovered its state")).isEqualTo(1);
         assertThat(countLogLines(leader, "lost its disk state"))
                 .as("however often its degree changes")
                 .isEqualTo(1);
+    }
+
+    /** {@code cluster up} is done when every node has joined, and not when every process runs. */
+    private void upNamesANodeWithAnotherSettingAndStartsItOnceItIsCorrected() throws Exception {
+        Path file = home.resolve("c/node-3/cluster.toml");
+        String equal = Files.readString(file);
+        Files.writeString(file, equal.replace("[settings]", "[settings]\nlimits.name-bytes = \"16B\""));
+        assertThat(shell.concordat("cluster up c").exits(8).err())
+                .contains("node 3 has not joined: limits.name-bytes differs in cluster.toml: 16B at node 3");
+
+        Files.writeString(file, equal);
+        shell.inProcess("cluster down ./c/node-3").exits(0);
+        assertThat(shell.concordat("cluster up c -o json").exits(0).object())
+                .containsEntry("started", List.of(3L))
+                .containsEntry("nodes", 3L);
     }
 
     private void aHalfDeadClusterGoesDownAndADeadOneToo(long survivor) throws Exception {
@@ -117,20 +128,18 @@ class KilledLeaderTest {
                 .containsEntry("state", "stopped");
     }
 
-    private long leader() throws Exception {
-        long deadline = System.nanoTime() + CATCH_UP_NANOS;
-        while (System.nanoTime() < deadline) {
-            for (Map<String, Object> node :
-                    shell.inProcess("status --cluster ./c -o json").objects()) {
-                if ("leader".equals(node.get("role"))) {
-                    return (Long) node.get("node");
-                }
-            }
-        }
-        throw new AssertionError("no node leads");
+    private long leader() {
+        List<Long> leaders = new ArrayList<>();
+        eventually(
+                "a node leads",
+                () -> leaders.addAll(shell.inProcess("status --cluster ./c -o json").objects().stream()
+                        .filter(node -> "leader".equals(node.get("role")))
+                        .map(node -> (Long) node.get("node"))
+                        .toList()));
+        return leaders.get(0);
     }
 
-    private long pid(long node) throws Exception {
+    private long pid(long node) {
         return (Long) shell.inProcess("cluster ps ./c -o json")
                 .exits(0)
                 .objects()
@@ -138,33 +147,27 @@ class KilledLeaderTest {
                 .get("pid");
     }
 
-    private void awaitGone(long node) throws Exception {
-        long deadline = System.nanoTime() + CATCH_UP_NANOS;
-        while (pid(node) != 0) {
-            assertThat(System.nanoTime()).as("a killed process ends").isLessThan(deadline);
-        }
+    private void awaitGone(long node) {
+        eventually("a killed process ends", () -> pid(node) == 0);
     }
 
     /** Lines of the node's log that say so. */
-    private long countLogLines(long node, String text) throws Exception {
+    private long countLogLines(long node, String text) {
         return shell.inProcess("cluster logs ./c " + node + " -o json").exits(0).objects().stream()
                 .filter(line -> ((String) line.get("line")).contains(text))
                 .count();
     }
 
-    private void awaitEqualHashes() throws Exception {
-        long deadline = System.nanoTime() + CATCH_UP_NANOS;
-        List<Map<String, Object>> nodes = List.of();
-        while (System.nanoTime() < deadline) {
-            nodes = shell.inProcess("status --cluster ./c -o json").exits(0).objects();
-            long hashes = nodes.stream().map(n -> n.get("stateHash")).distinct().count();
-            long reachable = nodes.stream()
-                    .filter(n -> Boolean.TRUE.equals(n.get("reachable")))
-                    .count();
-            if (reachable == 3 && hashes == 1 && !nodes.get(0).get("stateHash").equals("")) {
-                return;
-            }
-        }
-        throw new AssertionError("the states differ: " + nodes);
+    private void awaitEqualHashes() {
+        eventually("all three have the same state", () -> {
+            List<Map<String, Object>> nodes =
+                    shell.inProcess("status --cluster ./c -o json").exits(0).objects();
+            return nodes.stream()
+                                    .filter(n -> Boolean.TRUE.equals(n.get("reachable")))
+                                    .count()
+                            == 3
+                    && nodes.stream().map(n -> n.get("stateHash")).distinct().count() == 1
+                    && !nodes.get(0).get("stateHash").equals("");
+        });
     }
 }

@@ -1,6 +1,6 @@
 package io.concordat.cli.released;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.concordat.cli.Eventually.eventually;
 
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
@@ -18,14 +18,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -195,7 +192,7 @@ final class Sample implements AutoCloseable {
     }
 
     void awaitEqualStates(String group) {
-        await("equal states of " + group, () -> {
+        eventually("equal states of " + group, () -> {
             List<Map<String, Object>> rows = run("status --group " + group).objects();
             return rows.size() == homes().size()
                     && rows.stream().noneMatch(row -> row.containsKey("recovery"))
@@ -206,14 +203,6 @@ final class Sample implements AutoCloseable {
                                     .count()
                             == 1;
         });
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).as(what).isLessThan(Duration.ofSeconds(60));
-            LockSupport.parkNanos(100_000_000);
-        }
     }
 
     void assertVerified() {

@@ -1,5 +1,6 @@
 package io.concordat.cli.released;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -68,7 +69,7 @@ class StoredDataChangesTest {
             admin.replace(1, learner);
 
             StoredDataTest.assertCounters(node);
-            Sample.await("the added member serves", node::ready);
+            eventually("the added member serves", node::ready);
         }
     }
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Real processes under real faults, in every build: a workload for 15 s on each protocol, side by side.
- * All workloads on both protocols are nightly.
+ * Real processes under real faults, in every build: 15 s of Raft, whose leader is killed and cut off.
+ * All workloads on both protocols, side by side, are nightly.
  */
 class ShortRunTest {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("concordat.jepsen.short.seconds", 15));
@@ -39,10 +39,8 @@ class ShortRunTest {
     static final ClusterUnderTest FOUR_OF_RAFT = ClusterUnderTest.of("raft", 4).lasting(TIME);
 
     @Test
-    void oneOnEachProtocolIsLinearizable() throws IOException {
-        areLinearizable(
-                run(RAFT.under("kill:leader,partition:leader"), "counter"),
-                run(PBFT.under("byzantine:double-vote,client-pause"), "lock"));
+    void oneRunIsLinearizable() throws IOException {
+        areLinearizable(List.of(run(RAFT.under("kill:leader,partition:leader"), "counter")));
     }
 
     @Tag("nightly")
@@ -58,7 +56,7 @@ class ShortRunTest {
                 "register restart,reset,snapshot pause:leader,reset,snapshot"
             })
     void areLinearizable(String workload, String onRaft, String onPbft) throws IOException {
-        areLinearizable(run(RAFT.under(onRaft), workload), run(PBFT.under(onPbft), workload));
+        areLinearizable(List.of(run(RAFT.under(onRaft), workload), run(PBFT.under(onPbft), workload)));
     }
 
     @Tag("nightly")
@@ -80,9 +78,8 @@ class ShortRunTest {
                 () -> cluster.run(ClusterWorkloads.named(workload)), task -> new Thread(task).start());
     }
 
-    private static void areLinearizable(CompletableFuture<RunResult> one, CompletableFuture<RunResult> other)
-            throws IOException {
-        for (CompletableFuture<RunResult> run : List.of(one, other)) {
+    private static void areLinearizable(List<CompletableFuture<RunResult>> runs) throws IOException {
+        for (CompletableFuture<RunResult> run : runs) {
             RunResult result = run.join();
             result.assertLinearizable();
             assertThat(result.hashes()).hasSize(result.plan().nodes());
