@@ -3,6 +3,7 @@ package io.concordat.client;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.Abilities;
+import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.error.ErrorCode;
 import java.util.ArrayList;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the newest code that all voters report. A voter without a report checks the choice when it is asked. */
 final class CommonVersions {
     private final SortedMap<Integer, Abilities> voters = new TreeMap<>();
+    private final Survey survey;
 
     CommonVersions(Survey survey) {
+        this.survey = survey;
         for (NodeReport report : survey.reports().values()) {
             if (survey.roster().voter(report.node()).isPresent()) {
                 voters.put(report.node(), report.abilities());
@@ -106,8 +109,11 @@ final class CommonVersions {
                 .toList();
     }
 
-    private static String sentence(String what, List<Integer> without) {
-        return what + " is not active: the nodes " + without + " do not have it";
+    private String sentence(String what, List<Integer> without) {
+        List<String> shown = without.stream()
+                .map(node -> MemberNames.shown(survey.history(), node))
+                .toList();
+        return what + " is not active: the nodes " + shown + " do not have it";
     }
 
     /** {@code present} is null for a service that does not run yet. */
@@ -143,6 +149,6 @@ final class CommonVersions {
                 ErrorCode.WRONG_VERSION,
                 without.isEmpty()
                         ? "the voters have no common version of " + what + "; by node: " + byNode
-                        : "the nodes " + without + " do not have " + what + "; restart them with its code first");
+                        : "the nodes " + shown + " do not have " + what + "; restart them with its code first");
     }
 }
