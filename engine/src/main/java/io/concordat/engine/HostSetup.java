@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The components of a node. Production and simulator use the same record, so the simulator runs production code.
  *
  * @param signing whether peer envelopes and bundles must bear signatures (false only in an insecure cluster)
- * @param genesis the configuration all members started from
+ * @param genesis the voters of the epoch for which this setup was made, not those of the first epoch
  */
 public record HostSetup(
         int self,
