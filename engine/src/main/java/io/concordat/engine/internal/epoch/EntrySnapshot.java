@@ -2,6 +2,7 @@ package io.concordat.engine.internal.epoch;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
 import java.util.List;
@@ -12,11 +13,10 @@ import java.util.List;
  * @param proof the records that the protocol keeps beside a snapshot within its epoch; none for the base
  */
 public record EntrySnapshot(SnapshotMark mark, List<RecordOp.Put> proof) {
-    private static final int LATER_SINCE_REVISION = 4;
 
     /** Whether all members can enter the newest epoch with a later snapshot, so that nobody needs its base for that. */
     public static boolean mayBeLater(EpochHistory history) {
         Configuration configuration = history.configuration();
-        return history.epoch() > 0 && configuration != null && configuration.revision() >= LATER_SINCE_REVISION;
+        return history.epoch() > 0 && configuration != null && !OldEpochRules.needsBase(configuration.revision());
     }
 }

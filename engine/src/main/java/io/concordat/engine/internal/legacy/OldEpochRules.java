@@ -27,6 +27,11 @@ public enum OldEpochRules implements EpochRules {
         return revision > 2;
     }
 
+    /** Members that know only revision 3 can enter an epoch with its base, but with no later snapshot. */
+    public static boolean needsBase(int revision) {
+        return revision < 4;
+    }
+
     @Override
     public Bytes grant(long timeToLiveNanos) {
         return Bytes.EMPTY;

@@ -22,7 +22,7 @@ public final class DamagedSnapshotException extends IOException {
     }
 
     /** Every chunk is what the manifest names; the manifest itself claims what is not so. */
-    static DamagedSnapshotException disproved(long index, String message) {
+    public static DamagedSnapshotException disproved(long index, String message) {
         return new DamagedSnapshotException("manifest", "snapshot " + index, message, true);
     }
 

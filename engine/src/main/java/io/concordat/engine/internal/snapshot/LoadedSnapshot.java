@@ -3,7 +3,6 @@ package io.concordat.engine.internal.snapshot;
 import io.concordat.api.View;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
-import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
@@ -13,6 +12,7 @@ import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreRecord;
+import io.concordat.engine.internal.legacy.BucketSections;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.state.MerkleState;
@@ -41,16 +41,9 @@ import org.slf4j.LoggerFactory;
 public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable InputStream own, boolean newRules) {
     /** Reads all of it; takes as long as the disk and the hashing need, so not for loops that serve clients. */
     public static LoadedSnapshot load(SnapshotStore store, Manifest manifest) throws IOException {
-        MerkleState state;
-        if (manifest.keyed() instanceof Manifest.Buckets buckets) {
-            state = new MerkleState();
-            int next = 0;
-            for (int section = 0; section < buckets.sections(); section++) {
-                next = read(store, manifest, section, next, state);
-            }
-        } else {
-            state = new MerkleState(readTree(store, manifest, TreeRecords::read));
-        }
+        MerkleState state = manifest.keyed() instanceof Manifest.Buckets buckets
+                ? BucketSections.load(store, manifest, buckets)
+                : new MerkleState(readTree(store, manifest, TreeRecords::read));
         mustBe(manifest, manifest.keyed().root(), state.root());
         mustBe(manifest, manifest.own(), ownDigest(store, manifest));
         store.requireCheckpoint(manifest);
@@ -114,13 +107,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         MerkleState facts = new MerkleState();
         View.Visitor copy = GroupMachine.copyingFacts(facts);
         if (manifest.keyed() instanceof Manifest.Buckets buckets) {
-            int next = 0;
-            for (int section = 0; section < buckets.sections(); section++) {
-                MerkleState part = new MerkleState();
-                next = read(store, manifest, section, next, part);
-                mustBe(manifest, buckets.section(section).root(), part.root());
-                part.scan(Bytes.EMPTY, Bytes.EMPTY, copy);
-            }
+            BucketSections.verify(store, manifest, buckets, copy);
         } else {
             Hash found = readTree(store, manifest, (in, length) -> TreeRecords.rootOf(in, length, copy));
             mustBe(manifest, manifest.keyed().root(), found);
@@ -151,51 +138,6 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         }
     }
 
-    /** Puts the entries of {@code section} into {@code state}; returns the first chunk after it. */
-    private static int read(SnapshotStore store, Manifest manifest, int section, int first, MerkleState state)
-            throws IOException {
-        List<Chunk> chunks = manifest.chunks();
-        Bytes begun = Bytes.EMPTY;
-        int i = first;
-        for (; i < chunks.size() && chunks.get(i).section() == section; i++) {
-            Bytes content = store.wholeChunk(manifest, i);
-            try {
-                begun = putEntries(Bytes.concat(begun, content), state);
-            } catch (MalformedException e) {
-                throw DamagedSnapshotException.disproved(manifest.index(), "chunk " + i + ": " + e.getMessage());
-            }
-        }
-        if (!begun.isEmpty()) {
-            throw DamagedSnapshotException.disproved(
-                    manifest.index(), "chunk " + (i - 1) + ": a section ends within an entry");
-        }
-        return i;
-    }
-
-    /** Puts all entries into {@code state} that end in {@code part}; returns the one that the next chunk continues. */
-    static Bytes putEntries(Bytes part, MerkleState state) throws MalformedException {
-        ByteReader in = new ByteReader(part);
-        int end = 0;
-        while (true) {
-            Bytes key = field(in);
-            Bytes value = key == null ? null : field(in);
-            if (key == null || value == null) {
-                return part.slice(end, part.length() - end);
-            }
-            state.put(key, value);
-            end = part.length() - in.remaining();
-        }
-    }
-
-    /** Null when it does not end here. */
-    private static @Nullable Bytes field(ByteReader in) throws MalformedException {
-        int length = in.remaining() < 4 ? Integer.MAX_VALUE : in.u32();
-        if (length < 0) {
-            throw new MalformedException("a field of " + Integer.toUnsignedString(length) + " bytes");
-        }
-        return length > in.remaining() ? null : in.raw(length);
-    }
-
     private static Hash ownDigest(SnapshotStore store, Manifest manifest) throws IOException {
         MessageDigest digest = Hash.newDigest();
         for (int i = manifest.keyedChunks(); i < manifest.chunks().size(); i++) {
@@ -206,7 +148,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
     }
 
     /** {@code expected} is null where the manifest names nothing. */
-    private static void mustBe(Manifest manifest, @Nullable Hash expected, Hash found) throws DamagedSnapshotException {
+    public static void mustBe(Manifest manifest, @Nullable Hash expected, Hash found) throws DamagedSnapshotException {
         if (expected != null && !expected.equals(found)) {
             throw DamagedSnapshotException.disproved(
                     manifest.index(), "its content has state hash " + found + ", not " + expected);

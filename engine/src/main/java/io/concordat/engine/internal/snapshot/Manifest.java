@@ -82,7 +82,7 @@ public record Manifest(
         }
 
         /** Of a state that holds the entries of {@code section} alone. */
-        BucketDigests section(int section) {
+        public BucketDigests section(int section) {
             byte[] part = new byte[BucketDigests.LENGTH];
             int length = perSection * Hash.LENGTH;
             digests.all().slice(section * length, length).copyTo(part, section * length);

@@ -224,7 +224,7 @@ public final class SnapshotStore {
     }
 
     /** As {@link #chunk}, for a snapshot that must be whole. */
-    Bytes wholeChunk(Manifest manifest, int number) throws IOException {
+    public Bytes wholeChunk(Manifest manifest, int number) throws IOException {
         try {
             return files.read(manifest.chunks().get(number));
         } catch (ChunkFiles.Broken e) {

@@ -10,6 +10,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.disk.InMemoryFolder;
+import io.concordat.engine.internal.legacy.BucketSections;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.SnapshotMessage.SnapshotCodec;
 import io.concordat.engine.internal.state.MerkleState;
@@ -66,7 +67,7 @@ class SnapshotFormatFuzzTest {
         InMemoryFolder folder = new InMemoryFolder();
         Manifest manifest = States.write(SnapshotStore.open(folder), 9, States.inBuckets(1, 20, 20));
         Bytes section = folder.read(manifest.chunks().get(0).file(), Chunk.MAX);
-        survives(section, input -> LoadedSnapshot.putEntries(input, new MerkleState()));
+        survives(section, input -> BucketSections.putEntries(input, new MerkleState()));
     }
 
     @Test

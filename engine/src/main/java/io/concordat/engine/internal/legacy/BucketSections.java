@@ -1,0 +1,88 @@
+package io.concordat.engine.internal.legacy;
+
+import io.concordat.api.View;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.state.MerkleState;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the keyed state that {@link BucketChunks} has written. */
+public final class BucketSections {
+    private BucketSections() {}
+
+    /** The caller checks the root. */
+    public static MerkleState load(SnapshotStore store, Manifest manifest, Manifest.Buckets buckets)
+            throws IOException {
+        MerkleState state = new MerkleState();
+        int next = 0;
+        for (int section = 0; section < buckets.sections(); section++) {
+            next = read(store, manifest, section, next, state);
+        }
+        return state;
+    }
+
+    /** Checks each section against its digests, and shows its entries to {@code copy}. Holds one at a time. */
+    public static void verify(SnapshotStore store, Manifest manifest, Manifest.Buckets buckets, View.Visitor copy)
+            throws IOException {
+        int next = 0;
+        for (int section = 0; section < buckets.sections(); section++) {
+            MerkleState part = new MerkleState();
+            next = read(store, manifest, section, next, part);
+            LoadedSnapshot.mustBe(manifest, buckets.section(section).root(), part.root());
+            part.scan(Bytes.EMPTY, Bytes.EMPTY, copy);
+        }
+    }
+
+    /** Puts the entries of {@code section} into {@code state}; returns the first chunk after it. */
+    private static int read(SnapshotStore store, Manifest manifest, int section, int first, MerkleState state)
+            throws IOException {
+        List<Chunk> chunks = manifest.chunks();
+        Bytes begun = Bytes.EMPTY;
+        int i = first;
+        for (; i < chunks.size() && chunks.get(i).section() == section; i++) {
+            Bytes content = store.wholeChunk(manifest, i);
+            try {
+                begun = putEntries(Bytes.concat(begun, content), state);
+            } catch (MalformedException e) {
+                throw DamagedSnapshotException.disproved(manifest.index(), "chunk " + i + ": " + e.getMessage());
+            }
+        }
+        if (!begun.isEmpty()) {
+            throw DamagedSnapshotException.disproved(
+                    manifest.index(), "chunk " + (i - 1) + ": a section ends within an entry");
+        }
+        return i;
+    }
+
+    /** Puts all entries into {@code state} that end in {@code part}; returns the one that the next chunk continues. */
+    public static Bytes putEntries(Bytes part, MerkleState state) throws MalformedException {
+        ByteReader in = new ByteReader(part);
+        int end = 0;
+        while (true) {
+            Bytes key = field(in);
+            Bytes value = key == null ? null : field(in);
+            if (key == null || value == null) {
+                return part.slice(end, part.length() - end);
+            }
+            state.put(key, value);
+            end = part.length() - in.remaining();
+        }
+    }
+
+    /** Null when it does not end here. */
+    private static @Nullable Bytes field(ByteReader in) throws MalformedException {
+        int length = in.remaining() < 4 ? Integer.MAX_VALUE : in.u32();
+        if (length < 0) {
+            throw new MalformedException("a field of " + Integer.toUnsignedString(length) + " bytes");
+        }
+        return length > in.remaining() ? null : in.raw(length);
+    }
+}
