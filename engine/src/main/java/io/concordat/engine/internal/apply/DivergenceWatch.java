@@ -3,6 +3,7 @@ package io.concordat.engine.internal.apply;
 import io.concordat.api.Condition;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.snapshot.Fingerprint;
@@ -143,7 +144,7 @@ public final class DivergenceWatch {
     public void round(BiConsumer<Integer, Fingerprint> send, boolean inRepair) {
         round++;
         long newest = newest();
-        int majority = (peers.size() + 1) / 2 + 1;
+        int majority = FaultModel.CRASH.quorum(peers.size() + 1);
         SortedMap<Integer, Long> differing = new TreeMap<>();
         boolean confirmed = true;
         boolean lately = false;
@@ -166,7 +167,7 @@ public final class DivergenceWatch {
             return;
         }
         boolean suspect = byzantine
-                ? differing.size() > peers.size() / 3
+                ? differing.size() > FaultModel.BYZANTINE.tolerated(peers.size() + 1)
                 : peers.size() + 1 - differing.size() < majority || unconfirmedRounds > CONFIRMING_ROUNDS;
         if (suspect && votes) {
             alarm(describe(differing));
