@@ -38,6 +38,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.files.EditDistance;
 import io.concordat.files.Unfinished;
 import io.concordat.node.Json;
+import io.concordat.runtime.internal.NameCache;
 import io.concordat.services.ServiceCatalog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,6 +132,7 @@ public final class Main implements Runnable {
             boolean simulated = args.length > 0 && args[0].equals("sim");
             System.setProperty(QuietLogging.LEVEL, simulated ? "OFF" : "ERROR");
         }
+        NameCache.shorten();
         StandardOutput stdout = new StandardOutput();
         Output.useUtf8(stdout);
         Runtime.getRuntime().addShutdownHook(new Thread(Unfinished::removeAll, "remove-unfinished"));

@@ -9,6 +9,11 @@ package io.concordat.api;
 public record Condition(String group, String code, String message) {
     /** The member has no leader, or no contact with enough members. */
     public static final String NO_QUORUM = "no-quorum";
+    /**
+     * The member serves, but has no connection to a voter that runs, and would have no quorum if one more voter
+     * stopped. It concerns all groups, and is reported for {@code main}.
+     */
+    public static final String MISSING_LINK = "missing-link";
     /** The member has still to execute batches that the group has committed. */
     public static final String BEHIND = "behind";
     /** The member recovers from a state loss. */

@@ -5,8 +5,10 @@ import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EtcdQuota;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.internal.RunningEndpoint;
 import io.concordat.etcd.internal.calls.AppliedViews;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A store for etcd's clients inside a program, as a group of one. A member of a cluster needs none of this: it serves
@@ -64,6 +67,7 @@ public final class EtcdServer implements AutoCloseable {
                 .raft("etcd=127.0.0.1:0")
                 .host(GROUP, () -> new EtcdStore().publishTo(views::publish));
         SortedMap<String, String> all = new TreeMap<>(settings);
+        fitQuota(all, directory);
         for (Map.Entry<String, String> setting : all.entrySet()) {
             if (!OWN_SETTINGS.contains(setting.getKey())) {
                 builder.set(setting.getKey(), setting.getValue());
@@ -78,6 +82,34 @@ public final class EtcdServer implements AutoCloseable {
             node.close();
             throw e;
         }
+    }
+
+    /**
+     * The limits of a directory follow the settings of each start. Raising them would change a store that exists, so
+     * only one in memory gets that.
+     */
+    private static void fitQuota(SortedMap<String, String> settings, @Nullable Path directory) throws StartRefused {
+        if (!settings.containsKey(EtcdQuota.KEY)) {
+            return;
+        }
+        EtcdQuota quota;
+        try {
+            if (directory == null) {
+                EtcdQuota.of(Settings.of(settings), GROUP).neededLimits().forEach(settings::putIfAbsent);
+            }
+            quota = EtcdQuota.of(Settings.of(settings), GROUP);
+        } catch (IllegalArgumentException e) {
+            throw new StartRefused(ErrorCode.USAGE, String.valueOf(e.getMessage()), e);
+        }
+        String shortfall = quota.shortfall();
+        if (shortfall == null) {
+            return;
+        }
+        String[] content = directory == null ? null : directory.toFile().list((in, name) -> !name.equals("lost+found"));
+        if (content == null || content.length == 0) {
+            throw new StartRefused(ErrorCode.USAGE, shortfall + "; expected: " + quota.remedy(), null);
+        }
+        LoggerFactory.getLogger(EtcdServer.class).warn("{}. Set {}.", shortfall, quota.remedy());
     }
 
     public int port() {

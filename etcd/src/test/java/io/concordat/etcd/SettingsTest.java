@@ -104,6 +104,18 @@ class SettingsTest {
     }
 
     @Test
+    void aQuotaTakesEffectOrIsRefused() throws Exception {
+        Map<String, String> large = Map.of("etcd.quota", "224MiB");
+        try (EtcdServer server = EtcdServer.start(null, large)) {
+            assertThat(server.node().configuration().settings().values())
+                    .containsEntry("limits.state-bytes-per-client", "256MiB");
+        }
+        assertRefused(with(large, "limits.state-bytes", "64MiB"), "has the effect of 56MiB");
+        assertThatThrownBy(() -> EtcdServer.start(home.resolve("new"), large).close())
+                .hasMessageContaining("limits.state-bytes-per-client=256MiB");
+    }
+
+    @Test
     void healthIsReportedOnlyForTheServicesOfThePort() throws Exception {
         try (EtcdServer server = EtcdServer.start(null, Map.of());
                 RawClient client = new RawClient(server.port())) {

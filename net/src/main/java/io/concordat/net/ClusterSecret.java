@@ -2,6 +2,7 @@ package io.concordat.net;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,8 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.Collection;
+import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /** The shared secret from which a cluster forms. It never leaves the process. Immutable. */
 public final class ClusterSecret {
@@ -21,6 +25,7 @@ public final class ClusterSecret {
     private static final String HMAC = "HmacSHA256";
 
     private final SecretKeySpec key;
+    private final @Nullable ClusterSecret verbatim;
 
     /** What a proof is for. One that was made for a question is none for an answer. */
     public enum Direction {
@@ -28,11 +33,15 @@ public final class ClusterSecret {
         ANSWER
     }
 
-    private ClusterSecret(byte[] secret) {
-        this.key = new SecretKeySpec(secret, HMAC);
+    private ClusterSecret(String secret, @Nullable ClusterSecret verbatim) {
+        this.key = new SecretKeySpec(secret.getBytes(StandardCharsets.ISO_8859_1), HMAC);
+        this.verbatim = verbatim;
     }
 
-    /** White space around the secret does not count. Refuses a short one, and a file that every user may read. */
+    /**
+     * White space around the secret does not count, and neither do the encoding and the line ends of a text. Refuses a
+     * short one, and a file that every user may read.
+     */
     public static ClusterSecret read(Path file) throws IOException {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
@@ -47,7 +56,34 @@ public final class ClusterSecret {
                     + SHORTEST + " or more");
         }
         SecretFile.check(file);
-        return new ClusterSecret(text.getBytes(StandardCharsets.ISO_8859_1));
+        ClusterSecret verbatim = new ClusterSecret(text, null);
+        String plain = plain(content);
+        return plain.equals(text) || plain.length() < SHORTEST ? verbatim : new ClusterSecret(plain, verbatim);
+    }
+
+    /** The bytes of the text in UTF-8 with line feeds, one in each character; empty for a file that is no text. */
+    private static String plain(byte[] content) {
+        String text = SavedText.decode(content);
+        // Random bytes may begin like UTF-16.
+        int highest = SavedText.charset(content).equals(StandardCharsets.UTF_8) ? 0xfffc : 0x7ff;
+        byte[] utf8 = text.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
+        return text.chars().anyMatch(c -> c > highest) ? "" : new String(utf8, StandardCharsets.ISO_8859_1).strip();
+    }
+
+    /**
+     * The secret as release 0.3 has read the same file, byte for byte; empty if that is this one. A cluster that was
+     * formed with it keeps it.
+     */
+    public Optional<ClusterSecret> verbatim() {
+        return Optional.ofNullable(verbatim);
+    }
+
+    /** The one reading of the file that a cluster with these {@code clientKeys} has. */
+    public ClusterSecret of(Bytes cluster, Collection<Bytes> clientKeys) {
+        return verbatim != null
+                        && clientKeys.contains(verbatim.administrator(cluster).publicKey())
+                ? verbatim
+                : new ClusterSecret(new String(key.getEncoded(), StandardCharsets.ISO_8859_1), null);
     }
 
     /** The administrator's key that the secret stands for. Two clusters with one secret have different keys. */

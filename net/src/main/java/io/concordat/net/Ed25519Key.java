@@ -1,8 +1,8 @@
 package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -64,7 +64,7 @@ public final class Ed25519Key {
             throw new IOException(file + " is too large for a key file");
         }
         SecretFile.check(file);
-        return parsePem(Files.readString(file, StandardCharsets.US_ASCII), file.toString());
+        return parsePem(SavedText.decode(Files.readAllBytes(file)), file.toString());
     }
 
     /** Creates a key file of mode 0600, synced; refuses to overwrite one. */
@@ -106,7 +106,7 @@ public final class Ed25519Key {
 
     /** The key in PEM PKCS#8 text; {@code where} names its source in errors. */
     public static Ed25519Key parsePem(String text, String where) throws IOException {
-        String inner = text.strip();
+        String inner = SavedText.withoutMarks(text).strip();
         if (inner.length() <= BEGIN.length() + END.length() || !inner.startsWith(BEGIN) || !inner.endsWith(END)) {
             throw new IOException(where + " holds no PEM private key");
         }

@@ -22,10 +22,16 @@ import org.jspecify.annotations.Nullable;
 public record GuestService(ClusterSecret secret, Answers answers) {
     public static final RejectReason NO_SECRET = new RejectReason(ErrorCode.WRONG_IDENTITY, "it runs without a secret");
 
+    private static final String OTHER_SECRET = "the secrets differ";
+
     /** Called on an event loop, and only for a question with a valid proof. */
     @FunctionalInterface
     public interface Answers {
         Bytes to(Bytes question) throws MalformedException;
+    }
+
+    static boolean meansOtherSecret(Throwable failure) {
+        return failure instanceof GuestRefused && OTHER_SECRET.equals(failure.getMessage());
     }
 
     /** Answers and ends the connection, or returns why the question is refused. */
@@ -37,7 +43,7 @@ public record GuestService(ClusterSecret secret, Answers answers) {
         }
         Bytes question = frame.joinedPayload();
         if (!ClusterSecret.same(frame.header(), secret.proof(Direction.QUESTION, guest, own, question))) {
-            return new RejectReason(ErrorCode.WRONG_IDENTITY, "the secrets differ");
+            return new RejectReason(ErrorCode.WRONG_IDENTITY, OTHER_SECRET);
         }
         Bytes answer = answers.to(question);
         Bytes proof = secret.proof(Direction.ANSWER, own, guest, Bytes.concat(frame.header(), answer));

@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
@@ -84,6 +85,26 @@ public final class GuestTransport implements AutoCloseable {
     /** Tries the addresses of the host until one accepts. Fails with an exception whose message is the reason. */
     public CompletableFuture<Bytes> ask(InetSocketAddress target, Bytes question) {
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
+        ClusterSecret verbatim = secret.verbatim().orElse(null);
+        CompletableFuture<?> unused = ask(target, new Asked(secret, question))
+                .exceptionallyCompose(failure -> verbatim != null && GuestService.meansOtherSecret(failure)
+                        ? ask(target, new Asked(verbatim, question))
+                        : CompletableFuture.failedFuture(failure))
+                .whenComplete((received, failure) -> {
+                    if (failure == null) {
+                        answer.complete(received);
+                    } else {
+                        answer.completeExceptionally(
+                                failure instanceof CompletionException ? failure.getCause() : failure);
+                    }
+                });
+        return answer;
+    }
+
+    private record Asked(ClusterSecret secret, Bytes question) {}
+
+    private CompletableFuture<Bytes> ask(InetSocketAddress target, Asked question) {
+        CompletableFuture<Bytes> answer = new CompletableFuture<>();
         CompletableFuture<?> unused = loops.names()
                 .resolve(target.getHostString())
                 .whenComplete((found, failure) -> {
@@ -96,7 +117,7 @@ public final class GuestTransport implements AutoCloseable {
         return answer;
     }
 
-    private void connect(Iterator<InetAddress> addresses, int port, Bytes question, CompletableFuture<Bytes> answer) {
+    private void connect(Iterator<InetAddress> addresses, int port, Asked question, CompletableFuture<Bytes> answer) {
         CompletableFuture<Bytes> here = new CompletableFuture<>();
         CompletableFuture<?> unused = here.whenComplete((received, failure) -> {
             if (failure == null) {
@@ -110,7 +131,11 @@ public final class GuestTransport implements AutoCloseable {
         Bootstrap bootstrap = loops.client().handler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                open(channel, identity.diallingAnyKey(), ANSWER_BYTES, new GuestExchange(secret, own, question, here));
+                open(
+                        channel,
+                        identity.diallingAnyKey(),
+                        ANSWER_BYTES,
+                        new GuestExchange(question.secret, own, question.question, here));
             }
         });
         loops.connect(

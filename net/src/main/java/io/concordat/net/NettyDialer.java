@@ -9,6 +9,7 @@ import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.client.DialQueue;
 import io.concordat.net.internal.frame.OutboundQueue;
+import io.concordat.net.internal.handshake.Announcements;
 import io.concordat.net.internal.handshake.ClientHandshake;
 import io.concordat.net.internal.handshake.Connector;
 import io.concordat.net.internal.handshake.EpochHandshake;
@@ -93,8 +94,15 @@ public final class NettyDialer implements ClientDialer {
         CurrentEpoch current = new CurrentEpoch(0, config.nodes().keySet(), config.security(), config.limits());
         endpoint = new Endpoint(0, config.cluster(), config.agreed(), current, new WireCounters(), values);
         loops = new IoLoops("io-client", config.ioThreads());
-        connector =
-                new Connector(endpoint, loops, channels, new NodeAddresses(config.nodes(), ClusterMember::clientPort));
+        connector = new Connector(
+                endpoint,
+                loops,
+                channels,
+                new NodeAddresses(
+                        config.nodes(),
+                        ClusterMember::clientPort,
+                        node -> Announcements.inThisJvm(config.cluster(), node)),
+                () -> Bytes.EMPTY);
         inbox = new EpochInbox(endpoint, loops.worker("epochs-client"), this::follow);
         exchange = new EpochHandshake(endpoint, inbox);
     }

@@ -6,6 +6,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.net.internal.client.ClientPort;
+import io.concordat.net.internal.handshake.Announcements;
 import io.concordat.net.internal.handshake.Connector;
 import io.concordat.net.internal.handshake.EpochHandshake;
 import io.concordat.net.internal.handshake.EpochInbox;
@@ -14,6 +15,7 @@ import io.concordat.net.internal.handshake.NodeAddresses;
 import io.concordat.net.internal.handshake.PendingHandshakes;
 import io.concordat.net.internal.handshake.ServerHandshake;
 import io.concordat.net.internal.handshake.ServerHandshake.PortRole;
+import io.concordat.net.internal.peer.Mesh;
 import io.concordat.net.internal.peer.PeerLink;
 import io.concordat.net.internal.peer.PeerPort;
 import io.concordat.net.internal.peer.PeerVisits;
@@ -73,6 +75,7 @@ public final class NettyTransport implements Transport {
     private final IoLoops loops;
     private final HostNames.Lookup lookup;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+    private final Announcements announcements;
     private final Connector connector;
     private final EpochInbox inbox;
     private final EpochHandshake exchange;
@@ -144,8 +147,9 @@ public final class NettyTransport implements Transport {
         loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
         peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
         clientHandshakes = loops.worker("handshake-node-" + config.self());
-        connector =
-                new Connector(endpoint, loops, channels, new NodeAddresses(config.peers(), ClusterMember::peerPort));
+        announcements = new Announcements(config.cluster());
+        NodeAddresses addresses = new NodeAddresses(config.peers(), ClusterMember::peerPort, announcements::of);
+        connector = new Connector(endpoint, loops, channels, addresses, this::ownAddress);
         // The node follows a history only after it has stored it.
         inbox = new EpochInbox(endpoint, loops.worker("epochs-node-" + config.self()), verified -> {});
         exchange = new EpochHandshake(endpoint, inbox);
@@ -253,7 +257,8 @@ public final class NettyTransport implements Transport {
             throw new IllegalStateException("a transport starts once");
         }
         bind();
-        PeerPort port = new PeerPort(connector, peers);
+        PeerPort port = new PeerPort(connector, peers, announcements);
+        announcements.share();
         peerRole = port;
         clientRole = new ClientPort(endpoint, clients);
         if (!config.security().tls()) {
@@ -267,7 +272,31 @@ public final class NettyTransport implements Transport {
         accept(clientPort);
         PeerVisits visits = new PeerVisits(connector, exchange);
         loops.every(PeerVisits.CHECK_MILLIS, () -> visits.check(port.links()));
+        loops.every(PeerVisits.CHECK_MILLIS, port::reportLinks);
         loops.every(REPEAT_EPOCHS_MILLIS, inbox::repeat);
+    }
+
+    private Bytes ownAddress() {
+        Channel port = peerPort;
+        return port != null
+                        && port.localAddress() instanceof InetSocketAddress own
+                        && !own.getAddress().isAnyLocalAddress()
+                ? Bytes.wrap(own.getAddress().getAddress())
+                : Bytes.EMPTY;
+    }
+
+    /** How many voters of the newest epoch this node is connected to, with itself. */
+    public int connectedVoters() {
+        return mesh().map(Mesh::connectedVoters).orElse(0);
+    }
+
+    /** The voters that run, are not connected to this node, and that it needs for a quorum if one more stops. */
+    public List<Integer> missingVoters() {
+        return mesh().map(Mesh::missing).orElse(List.of());
+    }
+
+    private Optional<Mesh> mesh() {
+        return Optional.ofNullable(peerRole).flatMap(PeerPort::mesh);
     }
 
     /** Closes the connections of clients that have made no progress for so long. */
@@ -389,6 +418,7 @@ public final class NettyTransport implements Transport {
         if (peers != null) {
             peers.close();
         }
+        announcements.close();
         channels.close();
         loops.close();
     }

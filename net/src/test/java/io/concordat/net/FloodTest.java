@@ -231,7 +231,9 @@ class FloodTest {
                 new TreeMap<>(),
                 cluster.client.publicKey(),
                 0,
-                false);
+                false,
+                false,
+                Bytes.EMPTY);
     }
 
     private static byte[] wire(Frame frame) {

@@ -69,7 +69,9 @@ class HostilePortTest {
                     TestCluster.AGREED,
                     cluster.admin.publicKey(),
                     0,
-                    false);
+                    false,
+                    false,
+                    Bytes.EMPTY);
             try (Socket socket = open(transport.clientAddress())) {
                 socket.getOutputStream().write(wire(hello.toFrame()));
                 byte[] answer = socket.getInputStream().readAllBytes();
@@ -272,7 +274,9 @@ class HostilePortTest {
                 new TreeMap<>(),
                 cluster.client.publicKey(),
                 0,
-                false);
+                false,
+                false,
+                Bytes.EMPTY);
     }
 
     private static int answerTo(InetSocketAddress port, byte[] opening) throws Exception {

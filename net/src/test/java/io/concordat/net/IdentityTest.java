@@ -220,7 +220,9 @@ class IdentityTest {
                 TestCluster.AGREED,
                 key.publicKey(),
                 0,
-                false);
+                false,
+                false,
+                Bytes.EMPTY);
     }
 
     private static Hello with(
@@ -238,6 +240,8 @@ class IdentityTest {
                 agreed,
                 hello.key(),
                 0,
-                false);
+                false,
+                false,
+                Bytes.EMPTY);
     }
 }

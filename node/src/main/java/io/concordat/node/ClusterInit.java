@@ -86,6 +86,7 @@ public record ClusterInit(
         List<GroupEntry> groups = InitialGroups.of(services, agreed.getOrDefault("groups", ""));
         agreed.keySet().removeAll(List.of("services", "protocol", "groups"));
         InitialLimits.addToCluster(agreed, groups.size(), Settings.of(settingsOf(ConfigKey.Scope.NODE)));
+        InitialLimits.requireQuota(Settings.of(agreed), groups.size());
         ConfigurationChecks.ofFrames(FrameLimits.of(ConfigKeys.limits(Settings.of(agreed)), entries.size()), null);
         ClusterFile cluster = new ClusterFile(
                         Bytes.wrap(id),
@@ -216,6 +217,12 @@ public record ClusterInit(
         }
         if (hosts.size() != 1 && hosts.size() != nodes) {
             throw ConfigRefused.usage(hosts.size() + " hosts for " + nodes + " nodes", "one host, or one per node");
+        }
+        for (String host : hosts) {
+            String doubt = HostAddress.doubt(host);
+            if (doubt != null) {
+                throw ConfigRefused.usage("the host " + doubt, "");
+            }
         }
         if (basePort < 1 || basePort + PORTS_PER_NODE * nodes > 65_535) {
             throw ConfigRefused.usage(

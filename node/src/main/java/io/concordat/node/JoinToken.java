@@ -14,6 +14,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.forming.TokenContents;
+import io.concordat.runtime.internal.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -53,7 +54,8 @@ public final class JoinToken {
 
     /** White space is ignored. Throws {@link ConfigRefused}, which never repeats the text. */
     public static JoinToken parse(String text) {
-        String word = text.length() > MAX_LENGTH ? "" : text.replaceAll("\\s", "");
+        String word =
+                text.length() > MAX_LENGTH ? "" : SavedText.withoutMarks(text).replaceAll("[\\s\\h]", "");
         if (!word.startsWith(PREFIX)) {
             throw ConfigRefused.usage(
                     "this is no join token of this release", "the word that `member add` printed: " + PREFIX + "…");

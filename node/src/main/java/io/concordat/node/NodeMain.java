@@ -11,6 +11,7 @@ import io.concordat.files.NodeFile;
 import io.concordat.node.internal.forming.Forming;
 import io.concordat.node.internal.forming.MemberStart;
 import io.concordat.node.internal.member.HostedNode;
+import io.concordat.runtime.internal.NameCache;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ public final class NodeMain {
             System.err.println("usage: NodeMain DIR/node-I");
             System.exit(ErrorCode.USAGE.exit());
         }
+        NameCache.shorten();
         main(Path.of(args[0]), UnaryOperator.identity());
     }
 

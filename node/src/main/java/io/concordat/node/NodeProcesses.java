@@ -353,9 +353,15 @@ public final class NodeProcesses {
                     "-XX:-G1UseAdaptiveIHOP",
                     "-XX:InitiatingHeapOccupancyPercent=60",
                     "-XX:+ExitOnOutOfMemoryError");
-            return Stream.concat(
-                            memory.stream(),
-                            CompilerOptions.of(Runtime.getRuntime().availableProcessors()).stream())
+            // With one core or less than 1792 MB, as in many containers, older JVMs would choose the serial collector.
+            // Unlike UseG1GC, this option lets the operator name another one.
+            List<String> collector =
+                    Runtime.version().feature() < 26 ? List.of("-XX:+AlwaysActAsServerClassMachine") : List.of();
+            return Stream.of(
+                            memory,
+                            collector,
+                            CompilerOptions.of(Runtime.getRuntime().availableProcessors()))
+                    .flatMap(List::stream)
                     .toList();
         }
 

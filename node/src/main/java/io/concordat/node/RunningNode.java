@@ -1,5 +1,6 @@
 package io.concordat.node;
 
+import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.StateMachine;
 import io.concordat.batch.GroupContext;
@@ -25,6 +26,7 @@ import io.concordat.files.FileErrors;
 import io.concordat.files.NodeFile;
 import io.concordat.net.NettyTransport;
 import io.concordat.node.internal.code.FirstConfiguration;
+import io.concordat.node.internal.code.IneffectiveSettings;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.NodeDirectory;
@@ -83,6 +85,7 @@ public final class RunningNode extends HostedNode {
     private ClusterConnection.@Nullable Groups clients;
     private long clientsEpoch;
     private String loggedNames = "";
+    private List<String> loggedWarnings = List.of();
     private volatile boolean closed;
 
     private RunningNode(NetworkEpochs epochs, @Nullable SecretHolder secret) throws StartRefused {
@@ -201,6 +204,7 @@ public final class RunningNode extends HostedNode {
         epochs.transport.onEpochs(host::learn);
         synchronized (ports) {
             logNames();
+            warnOfSettings();
             http = HttpPort.open(this, directory, entry().peerPort());
             followFronts();
             promotion = SelfPromotion.start(
@@ -219,6 +223,7 @@ public final class RunningNode extends HostedNode {
                 return;
             }
             logNames();
+            warnOfSettings();
             try {
                 followAddress();
                 followFronts();
@@ -252,6 +257,27 @@ public final class RunningNode extends HostedNode {
             LOG.info("This is node {}; the members are {}.", MemberNames.shown(member()), shown);
         }
         loggedNames = shown;
+    }
+
+    private void warnOfSettings() {
+        List<String> warnings = IneffectiveSettings.warnings(
+                epochs.newest().settings(), directory.own().settings());
+        warnings.stream().filter(line -> !loggedWarnings.contains(line)).forEach(LOG::warn);
+        loggedWarnings = warnings;
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        List<Condition> conditions = new ArrayList<>(super.conditions());
+        List<Integer> missing = epochs.transport.missingVoters();
+        if (!missing.isEmpty()) {
+            String names = missing.stream()
+                    .map(node -> MemberNames.shown(epochs.known(), node))
+                    .collect(Collectors.joining(", "));
+            conditions.add(new Condition(
+                    "main", Condition.MISSING_LINK, "no connection to node " + names + ", which other members reach"));
+        }
+        return List.copyOf(conditions);
     }
 
     private void followAddress() throws StartRefused {

@@ -139,8 +139,8 @@ public final class ConfigKeys {
                     .means("URLs in etcd's member list, as 1=https://a:2379,2=https://b:2379; by default each node's"
                             + " host and its peer port + 3."),
             ConfigKey.of(CLUSTER, BYTES, "etcd.quota", "128MiB", "1MiB to 64GiB")
-                    .means("Memory for etcd's keys, history and leases, by estimate; at most 7/8 of"
-                            + " limits.state-bytes-per-client."),
+                    .means("Memory for etcd's keys, history and leases, by estimate. It needs 8/7 of itself in"
+                            + " limits.state-bytes-per-client, which init raises; the default takes what fits."),
             ConfigKey.of(CLUSTER, DURATION, "etcd.retention", "3600s", "0s to 31536000s")
                     .means("Age at which etcd's history is compacted. With 0s only clients compact."),
             ConfigKey.of(CLUSTER, NUMBER, "etcd.retention-revisions", "100000", "1 to 1000000000")

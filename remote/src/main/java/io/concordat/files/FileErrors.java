@@ -7,6 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -20,6 +21,32 @@ public final class FileErrors {
         Throwable e = thrown instanceof UncheckedIOException && thrown.getCause() != null ? thrown.getCause() : thrown;
         String implied = implied(e);
         return Causes.plain(e) + (implied.isEmpty() ? "" : ": " + implied);
+    }
+
+    /** After a denied access: who owns the file or its directory, and who asks. Otherwise empty. */
+    public static String ownership(Throwable thrown) {
+        for (Throwable e = thrown; e != null; e = e.getCause()) {
+            if (e instanceof AccessDeniedException denied && denied.getFile() != null) {
+                return ownership(Path.of(denied.getFile()).toAbsolutePath());
+            }
+        }
+        return "";
+    }
+
+    private static String ownership(Path file) {
+        try {
+            Path parent = file.getParent();
+            if (parent != null && !Files.exists(file)) {
+                return ownership(parent);
+            }
+            // In a container the user often has no name.
+            Path process = Path.of("/proc/self");
+            String user = Files.exists(process) ? Files.getOwner(process).getName() : System.getProperty("user.name");
+            return " (" + file + " belongs to user " + Files.getOwner(file).getName()
+                    + ", and this process runs as user " + user + ")";
+        } catch (IOException | UnsupportedOperationException e) {
+            return "";
+        }
     }
 
     /** The cause alone. */

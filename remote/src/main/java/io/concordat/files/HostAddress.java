@@ -4,6 +4,7 @@ import java.net.IDN;
 import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A host and a port, as people write them. Names are not looked up.
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
  */
 public record HostAddress(String host, int port) {
     private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d{1,9})");
+    private static final Pattern IPV6_AND_PORT = Pattern.compile("([^\\[]*:.*):([1-9]\\d{3})");
     private static final Pattern NAME = Pattern.compile("\\w[\\w-]{0,62}(\\.\\w[\\w-]{0,62})*\\.?");
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
     private static final int LONGEST_NAME = 254;
@@ -42,6 +44,29 @@ public record HostAddress(String host, int port) {
             throw refused(text);
         }
         throw refused(text);
+    }
+
+    /** Why {@code text}, which {@link #parse} accepts, is no address at which others reach a new member; else null. */
+    public static @Nullable String doubt(String text) {
+        String given = text.strip();
+        String host = parse(given, 0).host();
+        if (host.matches("[0.:]+")) {
+            return "'" + given + "' names no machine. Give the address at which the others reach it, and set listen="
+                    + host + " to bind all addresses";
+        }
+        Matcher bare = IPV6_AND_PORT.matcher(given);
+        return bare.matches() && isHost(bare.group(1))
+                ? "'" + given + "' has two readings. Write [" + bare.group(1) + "]:" + bare.group(2)
+                        + " for an address and its port, or [" + given + "] for an address alone"
+                : null;
+    }
+
+    private static boolean isHost(String text) {
+        try {
+            return !parse(text, 0).host().isEmpty();
+        } catch (ConfigRefused e) {
+            return false;
+        }
     }
 
     private static ConfigRefused refused(String text) {

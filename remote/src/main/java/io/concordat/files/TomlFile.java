@@ -1,11 +1,11 @@
 package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -28,7 +28,8 @@ import org.tomlj.TomlTable;
 final class TomlFile {
     private static final int LARGEST = 1 << 20;
     /** Settings whose text is a list between commas. */
-    private static final Set<String> LISTS = Set.of("limiter.keys", "limits.state-by-group", "services", "groups");
+    private static final Set<String> LISTS =
+            Set.of("limiter.keys", "limits.state-by-group", "services", "groups", "form.peers", "etcd.advertise");
 
     private final String file;
     private final TomlTable table;
@@ -53,10 +54,8 @@ final class TomlFile {
         }
     }
 
-    /** UTF-8, or UTF-16 with a byte order mark, which tools of Windows write. */
     private static String decode(byte[] bytes, Path file) {
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        Charset charset = mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        Charset charset = SavedText.charset(bytes);
         CharBuffer decoded = CharBuffer.allocate(bytes.length);
         boolean failed = charset.newDecoder()
                 .decode(ByteBuffer.wrap(bytes), decoded, true)

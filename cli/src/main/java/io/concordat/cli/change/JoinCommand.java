@@ -13,8 +13,8 @@ import io.concordat.node.Invitations;
 import io.concordat.node.JoinToken;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
+import io.concordat.runtime.internal.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,9 +72,7 @@ public final class JoinCommand extends ResultCommand {
     @Override
     public Integer call() throws IOException {
         JoinToken parsed = JoinToken.parse(
-                token.equals("-")
-                        ? new String(System.in.readNBytes(JoinToken.MAX_LENGTH + 1), StandardCharsets.US_ASCII)
-                        : token);
+                token.equals("-") ? SavedText.decode(System.in.readNBytes(2 * JoinToken.MAX_LENGTH + 4)) : token);
         Map<String, String> own = inherited(parsed);
         settings.forEach((key, value) ->
                 own.put(key.strip(), ConfigKeys.named(key.strip()).portable(value.strip())));

@@ -1,7 +1,7 @@
 package io.concordat.etcd.internal;
 
 import io.concordat.api.ServiceFront;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.EtcdQuota;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -65,13 +65,10 @@ public final class EtcdSettings {
         }
     }
 
-    /** The engine's limits refuse deletes too, which add to the history. So the quota stays an eighth below them. */
     Rules rules() {
         Settings settings = context.settings();
-        GroupLimits limits = GroupLimits.of(settings, context.group());
-        long state = Math.min(limits.state(), limits.perClient());
         return Rules.newBuilder()
-                .setQuotaBytes(Math.min(settings.bytes("etcd.quota", "128MiB"), state / 8 * 7))
+                .setQuotaBytes(EtcdQuota.of(settings, context.group()).effective())
                 .setRetentionNanos(settings.durationNanos("etcd.retention", "3600s"))
                 .setRetentionRevisions(settings.number("etcd.retention-revisions", 100_000, 1, 1_000_000_000))
                 .build();

@@ -1,5 +1,6 @@
 package io.concordat.net.internal.handshake;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.Endpoint;
@@ -9,16 +10,22 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.group.ChannelGroup;
 import java.net.InetSocketAddress;
 import java.util.Iterator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections to nodes by their numbers. Thread-safe. */
-public record Connector(Endpoint endpoint, IoLoops loops, ChannelGroup channels, NodeAddresses addresses) {
+/**
+ * Opens connections to nodes by their numbers. Thread-safe.
+ *
+ * @param ownAddress for {@link Hello#address}
+ */
+public record Connector(
+        Endpoint endpoint, IoLoops loops, ChannelGroup channels, NodeAddresses addresses, Supplier<Bytes> ownAddress) {
     /** Tries each address of the receiver of {@code hello}, and reports one result. */
     public void connect(Hello hello, ClientHandshake.Result result) {
         Iterator<InetSocketAddress> targets =
                 addresses.of(hello.toNode(), endpoint.enrolment()).iterator();
         if (targets.hasNext()) {
-            connect(hello, result, targets, null);
+            connect(hello.from(ownAddress.get()), result, targets, null);
         } else {
             result.refused(new RejectReason(ErrorCode.CONNECTION_LOST, "node " + hello.toNode() + " has no address"));
         }

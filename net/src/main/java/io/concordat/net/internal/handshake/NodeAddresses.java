@@ -5,6 +5,8 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.Succession;
+import io.concordat.net.internal.handshake.Announcements.Announced;
+import io.concordat.net.internal.socket.HostNames;
 import io.concordat.net.internal.trust.Enrolment;
 import io.concordat.net.internal.trust.Enrolment.LastListing;
 import java.net.InetSocketAddress;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 
@@ -24,13 +27,18 @@ import java.util.stream.LongStream;
 public final class NodeAddresses {
     private final Map<Integer, InetSocketAddress> ofFile;
     private final ToIntFunction<ClusterMember> port;
+    private final IntFunction<Optional<Announced>> announced;
     private final Map<Integer, InetSocketAddress> located = new ConcurrentHashMap<>();
     private final Map<Integer, InetSocketAddress> reached = new ConcurrentHashMap<>();
 
     /** {@code ofFile}: the addresses of epoch 0. Port 0 means that an address is not known. */
-    public NodeAddresses(Map<Integer, InetSocketAddress> ofFile, ToIntFunction<ClusterMember> port) {
+    public NodeAddresses(
+            Map<Integer, InetSocketAddress> ofFile,
+            ToIntFunction<ClusterMember> port,
+            IntFunction<Optional<Announced>> announced) {
         this.ofFile = Map.copyOf(ofFile);
         this.port = port;
+        this.announced = announced;
     }
 
     public void locate(int node, InetSocketAddress address) {
@@ -46,6 +54,28 @@ public final class NodeAddresses {
 
     /** In the order in which to try them; empty if none is known. */
     List<InetSocketAddress> of(int node, Enrolment enrolment) {
+        List<InetSocketAddress> all = new ArrayList<>(configured(node, enrolment));
+        // Only a name can be outdated. A configured address is changed by the operator alone.
+        InetSocketAddress named =
+                all.stream().filter(NodeAddresses::isName).findFirst().orElse(null);
+        Announced heard = named == null ? null : announced.apply(node).orElse(null);
+        if (named != null && heard != null) {
+            InetSocketAddress at =
+                    InetSocketAddress.createUnresolved(heard.address().getHostAddress(), named.getPort());
+            all.add(heard.isFresh() || at.equals(reached.get(node)) ? 0 : all.size(), at);
+        }
+        return all;
+    }
+
+    public boolean hasName(int node, Enrolment enrolment) {
+        return configured(node, enrolment).stream().anyMatch(NodeAddresses::isName);
+    }
+
+    private static boolean isName(InetSocketAddress address) {
+        return !HostNames.isLiteral(address.getHostString());
+    }
+
+    private List<InetSocketAddress> configured(int node, Enrolment enrolment) {
         InetSocketAddress local = located.get(node);
         if (local != null) {
             return List.of(local);

@@ -91,10 +91,10 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
         }
         Hello theirs = Hello.decode(frame);
         Enrolment enrolment = endpoint.enrolment();
-        if (theirs.role() == ConnectionRole.EPOCHS) {
-            return exchange(ctx, theirs);
-        }
         Bytes key = endpoint.tls() ? Endpoint.provenKey(ctx.channel()).orElse(Bytes.EMPTY) : theirs.key();
+        if (theirs.role() == ConnectionRole.EPOCHS) {
+            return exchange(ctx, theirs, key);
+        }
         if (role.forNodes() && enrolment.removed(theirs.node()) && (!endpoint.tls() || enrolment.everNode(key))) {
             removedNode = true;
             if (!enrolment.nodes().contains(theirs.node())) {
@@ -117,13 +117,14 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
     }
 
     /** The other side stays unknown, so its connection counts as half open until it ends. */
-    private @Nullable RejectReason exchange(ChannelHandlerContext ctx, Hello theirs) {
+    private @Nullable RejectReason exchange(ChannelHandlerContext ctx, Hello theirs, Bytes key) {
         RejectReason foreign = theirs.foreign(endpoint.cluster());
         if (foreign == null) {
             Channel channel = ctx.channel();
             pending.enter(channel);
             channel.closeFuture().addListener(closed -> pending.leave(channel));
             exchange.answer(ctx, this, theirs, role.forNodes());
+            role.visited(channel, theirs, key);
         }
         return foreign;
     }
@@ -153,6 +154,9 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
     /** The purpose of a port: nodes or clients. Called on event loops. */
     public interface PortRole {
         boolean forNodes();
+
+        /** Someone of this cluster asks for certificates. Nothing is checked yet about its number and its key. */
+        default void visited(Channel channel, Hello theirs, Bytes key) {}
 
         /** Whether the key may use this port. */
         boolean enrolled(Bytes key);

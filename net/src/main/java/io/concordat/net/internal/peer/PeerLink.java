@@ -23,13 +23,17 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,7 @@ public final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final Lane[] LANES = Lane.values();
     private static final int MOST_LOGGED = 8;
+    private static final long JUST_LOST_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final String NOT_ADMITTED = "the newest epoch does not admit its key or its release";
 
     private final Endpoint endpoint;
@@ -56,6 +61,7 @@ public final class PeerLink {
     private volatile LaneChannel @Nullable [] connected;
     private volatile boolean comparedSettings;
     private volatile @Nullable RejectReason refusal;
+    private volatile long lostAt = System.nanoTime() - JUST_LOST_NANOS;
     /** What the log says since the last connection: a peer that is down is dialled every second. */
     private final Set<String> logged = new HashSet<>();
 
@@ -94,6 +100,59 @@ public final class PeerLink {
         return connected != null;
     }
 
+    boolean wasJustLost() {
+        return System.nanoTime() - lostAt < JUST_LOST_NANOS;
+    }
+
+    /** Sends the nodes to which this one is connected, unless the peer has them or cannot read them. */
+    void report(Set<Integer> nodes) {
+        LaneChannel control = control();
+        if (control != null
+                && control.hello.readsLinks()
+                && !nodes.equals(control.sentLinks)
+                && control.offer(LinksFrame.encode(nodes))) {
+            control.sentLinks = nodes;
+        }
+    }
+
+    /**
+     * The nodes to which the peer is connected; empty while it is not connected to this one. Until its first report it
+     * is assumed to reach {@code all}, so that a node that starts is not ready too early.
+     */
+    Optional<Set<Integer>> reported(Set<Integer> all) {
+        return Optional.ofNullable(control())
+                .map(control ->
+                        Objects.requireNonNullElse(control.theirLinks, control.hello.readsLinks() ? all : Set.of()));
+    }
+
+    private @Nullable LaneChannel control() {
+        LaneChannel[] open = connected;
+        return open == null ? null : open[Lane.CONTROL.ordinal()];
+    }
+
+    /**
+     * The peer listens at another address now. The old one may swallow packets, so neither an attempt nor an open link
+     * to it is left to time out.
+     */
+    void movedTo(InetAddress address) {
+        if (dialler == null) {
+            return;
+        }
+        long next;
+        synchronized (lock) {
+            boolean there = Stream.of(lanes)
+                    .anyMatch(lane -> lane != null
+                            && lane.channel.remoteAddress() instanceof InetSocketAddress remote
+                            && remote.getAddress().equals(address));
+            if (closed || there) {
+                return;
+            }
+            tearDown(false, "it has moved to " + address.getHostAddress());
+            next = ++generation;
+        }
+        dialler.dialSoon(this, next);
+    }
+
     /** Ends lanes that a new epoch no longer admits. The link is then opened again, with the newest keys. */
     void review() {
         long refused = -1;
@@ -121,7 +180,7 @@ public final class PeerLink {
 
     void start() {
         if (dialler != null) {
-            dialler.dialSoon(this);
+            dialler.dialSoon(this, 0);
         }
     }
 
@@ -155,10 +214,13 @@ public final class PeerLink {
         return receiver.hello(node);
     }
 
-    /** Dialling side: begins a new set of lanes and returns its number, or -1 after the link was closed. */
-    long begin() {
+    /**
+     * Dialling side: begins a new set of lanes and returns its number. Returns -1 after the link was closed, or if
+     * another set than {@code after} is the last one: then another attempt has taken the place of this one.
+     */
+    long begin(long after) {
         synchronized (lock) {
-            return closed ? -1 : ++generation;
+            return closed || generation != after ? -1 : ++generation;
         }
     }
 
@@ -248,16 +310,17 @@ public final class PeerLink {
 
     /** A lane broke or could not be opened. Later reports about the same set of lanes are ignored. */
     void lost(long ofGeneration, boolean reset, String reason) {
+        long next;
         synchronized (lock) {
             if (closed || ofGeneration != generation) {
                 return;
             }
             tearDown(reset, reason);
-            generation++;
+            next = ++generation;
             attemptOver = true;
         }
         if (dialler != null) {
-            dialler.dialLater(this);
+            dialler.dialLater(this, next);
         }
     }
 
@@ -292,6 +355,9 @@ public final class PeerLink {
 
     private void tearDown(boolean reset, String reason) {
         boolean wasConnected = connected != null;
+        if (wasConnected) {
+            lostAt = System.nanoTime();
+        }
         connected = null;
         theirs = null;
         for (int i = 0; i < lanes.length; i++) {
@@ -321,6 +387,8 @@ public final class PeerLink {
         private final OutboundQueue outbound;
         private final WireCounters counters;
         private volatile boolean closedByUs;
+        private volatile @Nullable Set<Integer> theirLinks;
+        private volatile Set<Integer> sentLinks = Set.of();
 
         LaneChannel(PeerLink link, Lane lane, long generation, Channel channel, Hello hello) {
             Endpoint endpoint = link.endpoint;
@@ -365,6 +433,10 @@ public final class PeerLink {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) throws MalformedException {
             if (closedByUs || !(message instanceof Frame frame)) {
+                return;
+            }
+            if (frame.kind() == Frame.Kind.HELLO && lane == Lane.CONTROL && hello.readsLinks()) {
+                theirLinks = LinksFrame.decode(frame);
                 return;
             }
             if (frame.kind() != Frame.Kind.PEER) {
@@ -418,8 +490,8 @@ public final class PeerLink {
             this.node = node;
         }
 
-        void dial(PeerLink link) {
-            long generation = link.begin();
+        void dial(PeerLink link, long after) {
+            long generation = link.begin(after);
             if (generation < 0) {
                 return;
             }
@@ -431,17 +503,17 @@ public final class PeerLink {
         }
 
         /** On an I/O thread: the receiver's callbacks come from nowhere else. */
-        void dialSoon(PeerLink link) {
-            connector.loops().next().execute(() -> dial(link));
+        void dialSoon(PeerLink link, long after) {
+            connector.loops().next().execute(() -> dial(link, after));
         }
 
-        void dialLater(PeerLink link) {
+        void dialLater(PeerLink link, long after) {
             long pause = pauseMillis;
             pauseMillis = Math.min(LONGEST_MILLIS, pause * 2);
             // Jitter: nodes that lost each other together must not all dial in step.
             long jittered = pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
             try {
-                connector.loops().next().schedule(() -> dial(link), jittered, TimeUnit.MILLISECONDS);
+                connector.loops().next().schedule(() -> dial(link, after), jittered, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 LOG.debug("not dialling node {} again: closed", node, e);
             }

@@ -1,7 +1,11 @@
 package io.concordat.net.internal.peer;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.EpochHistory;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.error.ErrorCode;
+import io.concordat.net.internal.handshake.Announcements;
 import io.concordat.net.internal.handshake.Connector;
 import io.concordat.net.internal.handshake.ServerHandshake;
 import io.concordat.net.internal.handshake.ServerHandshake.PortRole;
@@ -12,12 +16,20 @@ import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.transport.Transport.PeerReceiver;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +40,11 @@ public final class PeerPort implements PortRole {
     private final Connector connector;
     private final Endpoint endpoint;
     private final PeerReceiver receiver;
+    private final Announcements announcements;
     private final Map<Integer, PeerLink> links = new ConcurrentHashMap<>();
 
-    public PeerPort(Connector connector, PeerReceiver receiver) {
+    public PeerPort(Connector connector, PeerReceiver receiver, Announcements announcements) {
+        this.announcements = announcements;
         this.connector = connector;
         this.endpoint = connector.endpoint();
         this.receiver = receiver;
@@ -94,6 +108,73 @@ public final class PeerPort implements PortRole {
         if (link == null) {
             return new RejectReason(ErrorCode.WRONG_IDENTITY, "node " + theirs.node() + " is not a member");
         }
+        addressOf(ctx.channel(), theirs).ifPresent(address -> announcements.heard(theirs.node(), address));
         return link.accept(ctx, handshake, theirs);
+    }
+
+    /** A member visits while it has no link to this node, which is the one that dials. */
+    @Override
+    public void visited(Channel channel, Hello theirs, Bytes key) {
+        Enrolment enrolment = endpoint.enrolment();
+        PeerLink link = links.get(theirs.node());
+        if (link == null || (endpoint.tls() && !enrolment.keys(theirs.node()).contains(key))) {
+            return;
+        }
+        addressOf(channel, theirs).ifPresent(address -> {
+            if (announcements.heard(theirs.node(), address)
+                    && connector.addresses().hasName(theirs.node(), enrolment)) {
+                link.movedTo(address);
+            }
+        });
+    }
+
+    /** A member that names no address, as those of release 0.3, is assumed to listen where it dials from. */
+    private static Optional<InetAddress> addressOf(Channel channel, Hello theirs) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
+            return Optional.empty();
+        }
+        InetAddress source = remote.getAddress();
+        try {
+            InetAddress address = theirs.address().isEmpty()
+                    ? source
+                    : InetAddress.getByAddress(theirs.address().toArray());
+            // A member on another machine must not lead this node to its own, or to a service of its link.
+            boolean unusable = address.isAnyLocalAddress()
+                    || address.isLinkLocalAddress()
+                    || address.isMulticastAddress()
+                    || (address.isLoopbackAddress() && !source.isLoopbackAddress());
+            return unusable ? Optional.empty() : Optional.of(address);
+        } catch (UnknownHostException wrongLength) {
+            return Optional.empty();
+        }
+    }
+
+    /** Tells each peer to which nodes this one is connected, if that has changed. Call it on one thread. */
+    public void reportLinks() {
+        Set<Integer> connected = links.values().stream()
+                .filter(PeerLink::isConnected)
+                .map(PeerLink::node)
+                .collect(Collectors.toSet());
+        links.values().forEach(link -> link.report(connected));
+    }
+
+    /**
+     * Empty for a node that does not follow epochs. The peers notice the end of a member a moment apart, so their
+     * reports of one that this node has just lost are left out.
+     */
+    public Optional<Mesh> mesh() {
+        EpochHistory history = endpoint.enrolment().history();
+        if (history == null) {
+            return Optional.empty();
+        }
+        Set<Integer> voters =
+                history.roster().voters().stream().map(ClusterMember::node).collect(Collectors.toSet());
+        Map<Integer, Set<Integer>> reports = new HashMap<>();
+        links.values().forEach(link -> link.reported(voters)
+                .ifPresent(nodes -> reports.put(link.node(), new HashSet<>(nodes))));
+        links.values().stream().filter(PeerLink::wasJustLost).forEach(lost -> reports.values()
+                .forEach(nodes -> nodes.remove(lost.node())));
+        return Optional.of(
+                new Mesh(endpoint.self(), voters, FaultModel.of(history.roster().byzantine()), reports));
     }
 }

@@ -1,9 +1,11 @@
 package io.concordat.net.internal.peer;
 
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.handshake.Connector;
 import io.concordat.net.internal.handshake.EpochHandshake;
 import io.concordat.net.internal.handshake.EpochHandshake.Outcome;
+import io.concordat.net.internal.socket.HostNames;
 import io.concordat.net.internal.trust.Enrolment;
 import io.concordat.net.internal.trust.Enrolment.LastListing;
 import io.concordat.net.internal.trust.Hello.RejectReason;
@@ -18,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a node opens an {@link EpochHandshake}. Of two members only the lower number dials, and only to a known
- * key. So a member that has missed epochs, or was removed, would otherwise wait for ever. Thread-safe.
+ * key. So a member that has missed epochs, or was removed, would otherwise wait for ever. A visit also tells the
+ * address of a member whose name the others may have cached. Thread-safe.
  */
 public final class PeerVisits {
     public static final long CHECK_MILLIS = 250;
@@ -35,6 +38,7 @@ public final class PeerVisits {
     private final Connector connector;
     private final EpochHandshake exchange;
     private final Map<Integer, Schedule> schedules = new HashMap<>();
+    private boolean started;
 
     /** Exists while a node needs visits. Times are those of {@link System#nanoTime}. */
     private static final class Schedule {
@@ -56,11 +60,18 @@ public final class PeerVisits {
 
     public synchronized void check(Collection<PeerLink> links) {
         Enrolment enrolment = connector.endpoint().enrolment();
-        if (enrolment.history() == null) {
+        EpochHistory history = enrolment.history();
+        if (history == null) {
             return;
         }
         long now = System.nanoTime();
         boolean member = !enrolment.removed(connector.endpoint().self());
+        boolean announces = !started
+                && history.roster()
+                        .member(connector.endpoint().self())
+                        .filter(self -> !HostNames.isLiteral(self.host()))
+                        .isPresent();
+        started = true;
         Set<Integer> needed = new HashSet<>();
         for (PeerLink link : links) {
             boolean unknownKey = link.refusal()
@@ -68,7 +79,8 @@ public final class PeerVisits {
                     .isPresent();
             if (member && (unknownKey || (!link.dials() && !link.isConnected()))) {
                 needed.add(link.node());
-                schedules.putIfAbsent(link.node(), new Schedule(now, unknownKey ? now : now + MEMBER_PAUSE));
+                schedules.putIfAbsent(
+                        link.node(), new Schedule(now, unknownKey || announces ? now : now + MEMBER_PAUSE));
             }
         }
         enrolment.removed().stream()

@@ -86,7 +86,7 @@ public final class HostNames implements AutoCloseable {
         reached.put(host, address);
     }
 
-    static boolean isLiteral(String host) {
+    public static boolean isLiteral(String host) {
         return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
     }
 

@@ -115,7 +115,9 @@ public record Endpoint(
                 enrolment.epoch() == 0 ? configuration : OldReleases.refusedConfiguration(enrolment.epoch()),
                 current.publicKey(),
                 enrolment.epoch(),
-                enrolment.history() != null);
+                enrolment.history() != null,
+                self != 0,
+                Bytes.EMPTY);
     }
 
     /** Dials a node that must prove one of the {@code pinned} keys, unless the cluster is insecure. */

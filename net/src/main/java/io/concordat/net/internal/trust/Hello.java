@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param key the public key that the sender claims; used only in an insecure cluster
  * @param epoch the newest one of the sender
  * @param followsEpochs false for an old release
+ * @param readsLinks whether the sender wants to hear to which nodes the receiver is connected; false before release 0.4
+ * @param address the IP address at which a node that dials listens; empty if it has not said so
  */
 public record Hello(
         int minVersion,
@@ -46,10 +48,13 @@ public record Hello(
         SortedMap<String, String> configuration,
         Bytes key,
         long epoch,
-        boolean followsEpochs) {
+        boolean followsEpochs,
+        boolean readsLinks,
+        Bytes address) {
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
     private static final int FOLLOWS_EPOCHS = 1;
+    private static final int READS_LINKS = 2;
     private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
     private static final Pattern VALUE = Pattern.compile("[ -~]{0,64}");
@@ -76,7 +81,8 @@ public record Hello(
                 .putAllConfiguration(configuration)
                 .setKey(Protobuf.string(key))
                 .setEpoch(epoch)
-                .setAbilities(followsEpochs ? FOLLOWS_EPOCHS : 0));
+                .setAbilities((followsEpochs ? FOLLOWS_EPOCHS : 0) | (readsLinks ? READS_LINKS : 0))
+                .setAddress(Protobuf.string(address)));
         return Frame.of(Frame.Kind.HELLO, 0, header, Bytes.EMPTY);
     }
 
@@ -105,18 +111,24 @@ public record Hello(
                 configuration(wire.getConfigurationMap()),
                 Protobuf.bytes(wire.getKey()),
                 wire.getEpoch(),
-                (wire.getAbilities() & FOLLOWS_EPOCHS) != 0);
+                (wire.getAbilities() & FOLLOWS_EPOCHS) != 0,
+                (wire.getAbilities() & READS_LINKS) != 0,
+                Protobuf.bytes(wire.getAddress()));
     }
 
     public Hello inEpoch(long other) {
-        return with(configuration, other);
+        return with(configuration, other, address);
     }
 
     public Hello withConfiguration(SortedMap<String, String> other) {
-        return with(other, epoch);
+        return with(other, epoch, address);
     }
 
-    private Hello with(SortedMap<String, String> agreed, long newest) {
+    public Hello from(Bytes listening) {
+        return with(configuration, epoch, listening);
+    }
+
+    private Hello with(SortedMap<String, String> agreed, long newest, Bytes listening) {
         return new Hello(
                 minVersion,
                 maxVersion,
@@ -130,7 +142,9 @@ public record Hello(
                 agreed,
                 key,
                 newest,
-                followsEpochs);
+                followsEpochs,
+                readsLinks,
+                listening);
     }
 
     /** Checks what must agree in every connection; null if it does. */

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -104,7 +105,8 @@ class EpochExchangeTest {
                     endpoint,
                     loops,
                     new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE),
-                    new NodeAddresses(Map.of(1, port), ClusterMember::peerPort));
+                    new NodeAddresses(Map.of(1, port), ClusterMember::peerPort, node -> Optional.empty()),
+                    () -> Bytes.EMPTY);
             return new EpochHandshake(endpoint, new EpochInbox(endpoint, Runnable::run, history -> {}))
                     .visit(connector, 1)
                     .get();

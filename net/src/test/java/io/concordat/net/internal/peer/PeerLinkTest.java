@@ -93,7 +93,9 @@ class PeerLinkTest {
                 TestCluster.AGREED,
                 key,
                 0,
-                false);
+                false,
+                false,
+                Bytes.EMPTY);
         return probe.dial(cluster.peerAddress(2), null, hello);
     }
 }

@@ -43,7 +43,9 @@ class HelloTest {
             AGREED,
             Bytes.wrap(new byte[32]),
             9,
-            true);
+            true,
+            true,
+            Bytes.fromHex("0a000001"));
 
     @Test
     void decodingReturnsWhatWasEncoded() throws MalformedException {

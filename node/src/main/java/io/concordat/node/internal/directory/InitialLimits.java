@@ -1,10 +1,13 @@
 package io.concordat.node.internal.directory;
 
+import io.concordat.change.internal.EtcdQuota;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
+import io.concordat.files.ConfigRefused;
 import io.concordat.files.HeapBudget;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -42,9 +45,36 @@ public final class InitialLimits {
         long heap = ConfigKeys.bytes(own, "jvm.heap");
         // Only the groups beside main keep changes.
         long changes = groups > 1 ? Math.min(ConfigKeys.bytes(own, CHANGES), heap / 2) : 0;
+        Set<String> chosen = Set.copyOf(agreed.keySet());
         agreed.putAll(HeapBudget.fitting(agreed, groups, heap - changes));
         HeapBudget.check(Settings.of(agreed), groups, heap);
         allowLargeCommands(agreed);
+        if (chosen.contains(EtcdQuota.KEY)) {
+            SortedMap<String, String> raised = new TreeMap<>(agreed);
+            quota(agreed)
+                    .neededLimits()
+                    .forEach((key, value) -> raised.put(key, chosen.contains(key) ? agreed.get(key) : value));
+            if (HeapBudget.spare(Settings.of(raised), groups, heap) >= 0) {
+                agreed.putAll(raised);
+            }
+        }
+    }
+
+    /** After {@link #addToCluster}: throws {@link ConfigRefused} if a chosen quota could not be given its limits. */
+    public static void requireQuota(Settings agreed, int groups) {
+        EtcdQuota quota = quota(agreed.values());
+        String shortfall = quota.shortfall();
+        if (shortfall != null && agreed.values().containsKey(EtcdQuota.KEY)) {
+            SortedMap<String, String> raised = new TreeMap<>(agreed.values());
+            raised.putAll(quota.neededLimits());
+            long heap = HeapBudget.needed(Settings.of(raised), groups) >> 20;
+            throw ConfigRefused.usage(
+                    shortfall, "a lower quota, or jvm.heap=" + heap + "MiB or more and no lower limits of the state");
+        }
+    }
+
+    private static EtcdQuota quota(SortedMap<String, String> agreed) {
+        return EtcdQuota.of(Settings.of(agreed), "main");
     }
 
     /** Commands of 1.5 MiB, unless a limit that they depend on was chosen, or a small heap has reduced one. */

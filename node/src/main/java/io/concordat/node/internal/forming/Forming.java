@@ -11,8 +11,10 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.GuestTransport;
 import io.concordat.node.internal.code.MachineCatalog;
+import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.Peer;
 import io.concordat.remote.internal.forming.PeerLookup;
 import io.concordat.remote.internal.forming.Question;
@@ -29,6 +31,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +65,10 @@ public final class Forming implements AutoCloseable {
     /** Checks the plan, locks the directory and opens the port. Throws {@link ConfigRefused}. */
     static Forming open(Path home, FormingPlan plan, SortedMap<String, Supplier<StateMachine>> hosted)
             throws IOException, StartRefused {
+        Stream.of(FormSettings.PEERS, FormSettings.SELF)
+                .map(key -> plan.own().getOrDefault(key, ""))
+                .filter(list -> list.contains("="))
+                .forEach(Peer::requireMeant);
         ClusterFile draft = plan.draft(hosted.keySet());
         MachineCatalog machines = new MachineCatalog(hosted, true);
         draft.groups()
@@ -169,6 +176,8 @@ public final class Forming implements AutoCloseable {
     }
 
     private void form(List<Answer.Empty> founders) throws IOException {
+        // Only now: a node that joins has the limits of its cluster.
+        InitialLimits.requireQuota(draft.settings(), draft.groups().size());
         byte[] id = new byte[16];
         new SecureRandom().nextBytes(id);
         ClusterFile first = plan.first(draft, Bytes.wrap(id), founders);

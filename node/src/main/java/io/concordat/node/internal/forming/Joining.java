@@ -55,8 +55,8 @@ final class Joining {
      * ConfigRefused}, before anything is changed, if this node could not run the cluster's configuration.
      */
     Answer.Formed join(Answer.Formed cluster, Path home) {
-        ClientFile identity =
-                new ClientFile(plan.secret().administrator(cluster.first().id()), true);
+        ClientFile identity = new ClientFile(
+                cluster.reading(plan.secret()).administrator(cluster.first().id()), true);
         try (ConcordatAdmin admin = ConcordatAdmin.open(home, cluster.first(), cluster.history(), identity, TIMEOUT)) {
             requireAble(progress.resultOf(admin.changes().configuration(TIMEOUT)));
             int replaced = predecessor(progress.resultOf(admin.changes().members(TIMEOUT)), admin.history());

@@ -41,6 +41,15 @@ public record MemberStart(
             Path home, SortedMap<String, String> settings, SortedMap<String, Supplier<StateMachine>> machines) {
         SortedMap<String, String> all = FormSettings.complete(home, settings, System.getenv());
         FormingPlan plan = FormSettings.forms(all) ? FormingPlan.of(all) : null;
+        if (plan == null
+                && !System.getenv()
+                        .getOrDefault(FormSettings.SETTINGS_VARIABLE, "")
+                        .isBlank()) {
+            LOG.warn(
+                    "{} has no effect, because this node has no list of peers. Write its settings into {}.",
+                    FormSettings.SETTINGS_VARIABLE,
+                    home.resolve(NodeFile.NAME));
+        }
         return new MemberStart(home, plan, plan == null ? all : plan.own(), new TreeMap<>(machines));
     }
 

@@ -55,7 +55,15 @@ public final class SecretHolder implements AutoCloseable {
         if (file.isEmpty()) {
             return null;
         }
-        ClusterSecret secret = FormingPlan.secret(file);
+        ClusterSecret read = FormingPlan.secret(file);
+        ClusterSecret secret = new Answer.Formed(epochs.directory.epochs().first(), epochs.known()).reading(read);
+        if (read.verbatim().filter(secret::equals).isPresent()) {
+            LOG.warn(
+                    "The secret of this cluster includes the byte order mark, the encoding or the line ends of {},"
+                            + " because release 0.3 read them as part of it. Copy that file byte for byte; saved in"
+                            + " another way it is another secret.",
+                    file);
+        }
         SecretHolder holder = new SecretHolder(epochs, secret);
         if (holder.answer() instanceof Answer.None none && none.refused()) {
             LOG.warn("The secret in {} has no effect: {}. No node can join with it.", file, none.reason());

@@ -14,7 +14,6 @@ import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
 import io.concordat.transport.wire.ClientWire.StatusReply;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,23 +43,10 @@ public final class HttpPort implements AutoCloseable {
                 new StatusPage(node, () -> DiskSpace.of(directory.home().resolve(NodeFile.DATA), reserve));
         this.server = new HttpListener(address, path -> page(path, node));
         statusPage.start();
-        diskGauge(
-                "free",
-                "usable space on the file system of the data",
-                node,
-                disk -> disk.known() ? disk.free() : Double.NaN);
-        diskGauge("reserve", "disk.reserve: below it, the node takes no commands", node, DiskSpace::reserve);
         new NodeMetrics(node).bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         garbage.bindTo(registry);
-    }
-
-    private void diskGauge(String name, String help, HostedNode node, ToDoubleFunction<DiskSpace> value) {
-        Gauge.builder("concordat.disk." + name + ".bytes", statusPage, page -> value.applyAsDouble(page.disk()))
-                .description(help)
-                .tag("node", Integer.toString(node.id()))
-                .register(registry);
     }
 
     /** Null unless {@code http.enabled} is set. Throws {@link StartRefused} when the port is taken. */
@@ -76,8 +61,9 @@ public final class HttpPort implements AutoCloseable {
         try {
             return new HttpPort(new InetSocketAddress(host, port), node, directory);
         } catch (IOException e) {
+            // A supervisor should try again: at boot, the address may come later than the node.
             throw new StartRefused(
-                    ErrorCode.USAGE,
+                    ErrorCode.NOT_READY,
                     Advice.with(
                             "the HTTP port " + host + ":" + port + " cannot be opened: " + e.getMessage(),
                             "Free that port, or change http.listen or http.enabled in node.toml."),

@@ -49,10 +49,6 @@ final class StatusPage implements AutoCloseable {
                 worker.scheduleWithFixedDelay(this::sample, 0, LoadHistory.STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    DiskSpace disk() {
-        return disk;
-    }
-
     /** Null for a path that is not part of the page. */
     @Nullable
     Answer answer(String path) {

@@ -44,7 +44,7 @@ public abstract class HostedNode implements Node {
         this.fixed = changes ? null : epochs.newest();
         this.setup = epochs.setup(epochs.newest());
         this.host = changes ? ReplicaHost.start(setup, epochs) : ReplicaHost.start(setup);
-        this.meters = new MeterBindings(setup, host);
+        this.meters = new MeterBindings(setup, host, epochs.gauges());
     }
 
     /** Call it after an epoch was learned or entered. */
@@ -65,7 +65,7 @@ public abstract class HostedNode implements Node {
             throw defect;
         }
         ErrorCode code = e instanceof StorageException storage ? storage.code() : ErrorCode.STORAGE_FAILED;
-        return new StartRefused(code, FileErrors.describe(e), e);
+        return new StartRefused(code, FileErrors.describe(e) + FileErrors.ownership(e), e);
     }
 
     /** Throws {@link IllegalArgumentException} with the names of all groups if there is no such group. */

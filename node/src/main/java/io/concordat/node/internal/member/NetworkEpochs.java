@@ -11,14 +11,18 @@ import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.HeapBudget;
+import io.concordat.files.NodeFile;
 import io.concordat.net.NettyTransport;
 import io.concordat.node.RunningNode;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.NodeDirectory;
+import io.concordat.node.internal.meters.DiskSpace;
+import io.concordat.node.internal.meters.NodeGauge;
 import io.concordat.services.Services;
 import io.concordat.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -114,6 +118,25 @@ public final class NetworkEpochs extends NodeEpochs {
     @Override
     public double bufferShare(NodeHeap heap) {
         return heap.bufferShare(directory.own().heapBytes());
+    }
+
+    @Override
+    List<NodeGauge> gauges() {
+        long reserve = ConfigKeys.bytes(directory.own().settings(), "disk.reserve");
+        return List.of(
+                new NodeGauge("disk.free.bytes", "usable space on the file system of the data", () -> {
+                    DiskSpace disk = DiskSpace.of(directory.home().resolve(NodeFile.DATA), reserve);
+                    return disk.known() ? disk.free() : Double.NaN;
+                }),
+                new NodeGauge(
+                        "disk.reserve.bytes", "disk.reserve: below it, the node takes no commands", () -> reserve),
+                new NodeGauge("voters", "voters of the cluster", () -> known().roster()
+                        .voters()
+                        .size()),
+                new NodeGauge(
+                        "connected.voters",
+                        "voters that this node is connected to, with itself",
+                        transport::connectedVoters));
     }
 
     @Override

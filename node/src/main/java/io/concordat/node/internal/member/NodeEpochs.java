@@ -25,7 +25,9 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.FileErrors;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.code.ConfigurationChecks;
+import io.concordat.node.internal.code.IneffectiveSettings;
 import io.concordat.node.internal.directory.NodeDirectory;
+import io.concordat.node.internal.meters.NodeGauge;
 import io.concordat.remote.Protocols;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -194,10 +196,16 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
         try {
             ConfigurationChecks.ofStart(next);
             ConfigurationChecks.ofChange(next);
+            IneffectiveSettings.refuseNew(newest().settings(), next.settings());
             checkHere(next);
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);
         }
+    }
+
+    /** The metrics that only this kind of node has. */
+    List<NodeGauge> gauges() {
+        return List.of();
     }
 
     /** The checks that depend on the kind of node. Throws {@link ConfigRefused}. */

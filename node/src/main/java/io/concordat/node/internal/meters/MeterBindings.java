@@ -5,6 +5,7 @@ import io.concordat.engine.ReplicaHost;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,10 +17,12 @@ public final class MeterBindings {
 
     private final HostSetup setup;
     private final ReplicaHost host;
+    private final List<NodeGauge> gauges;
     private final Map<MeterRegistry, NodeMeters> bound = new LinkedHashMap<>();
     private boolean closed;
 
-    public MeterBindings(HostSetup setup, ReplicaHost host) {
+    public MeterBindings(HostSetup setup, ReplicaHost host, List<NodeGauge> gauges) {
+        this.gauges = gauges;
         this.setup = setup;
         this.host = host;
         host.onStop(this::close);
@@ -30,7 +33,7 @@ public final class MeterBindings {
         if (closed || bound.containsKey(registry)) {
             return;
         }
-        bound.put(registry, new NodeMeters(setup, host, registry));
+        bound.put(registry, new NodeMeters(setup, host, registry, gauges));
         if (bound.size() == 1) {
             // Registering runs the program's meter filters, which must not delay a replica.
             refresh(setup.runtime().newLoop("metrics"));

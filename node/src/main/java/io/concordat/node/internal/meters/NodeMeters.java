@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.ToDoubleFunction;
@@ -95,15 +96,24 @@ final class NodeMeters {
     private final MeterRegistry registry;
     private final Tags ofNode;
     private final List<Meter> fixed = new ArrayList<>();
+    /** Read in {@link #refresh}, so that no scrape waits for a disk. */
+    private final Map<NodeGauge, Number> sampled = new ConcurrentHashMap<>();
     /** By group and name. */
     private final Map<Integer, Map<String, Meter>> figures = new TreeMap<>();
 
-    NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry) {
+    NodeMeters(HostSetup setup, ReplicaHost host, MeterRegistry registry, List<NodeGauge> gauges) {
         this.host = host;
         this.registry = registry;
         this.ofNode = Tags.of("node", Integer.toString(setup.self()));
         int any = host.groups().firstKey();
         OF_THE_NODE.forEach(metric -> fixed.add(register(metric, any, ofNode)));
+        for (NodeGauge gauge : gauges) {
+            sampled.put(gauge, gauge.value().get());
+            fixed.add(Gauge.builder("concordat." + gauge.name(), () -> sampled.get(gauge))
+                    .description(gauge.help())
+                    .tags(ofNode)
+                    .register(registry));
+        }
         for (String reason : host.metrics(any).getWireMap().keySet()) {
             Metric refused = counter(
                     "transport.refused",
@@ -176,6 +186,7 @@ final class NodeMeters {
 
     /** Adds new groups and the new figures of the state machines, and removes those that they no longer report. */
     void refresh() {
+        sampled.replaceAll((gauge, before) -> gauge.value().get());
         host.groups().forEach((id, group) -> {
             Map<String, Meter> known = figures.get(id);
             if (known == null) {

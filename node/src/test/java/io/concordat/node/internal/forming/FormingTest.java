@@ -231,7 +231,8 @@ class FormingTest {
         refused(member("a").peers("a=h:7400,b=h:7401"), "would share a port");
         refused(member("a").peers("a=h:7400,h:7500"), "has no name");
         refused(member("a").peers("a=h:65535"), "needs its port and the next one");
-        refused(member("a").peers("a=h:7400,"), "a host is empty");
+        refused(member("a").peers("a=h:7400,b="), "a host is empty");
+        refused(member("a").peers("a=0.0.0.0:7400"), "names no machine");
         refused(Concordat.node(home.resolve("a")).peers(peers).self("a"), "missing: secret");
         refused(member("a").secret(home.resolve("none")), "no secret: ");
         refused(member("a").secret(secret("short", "changeme\n")), "too short: 8 bytes, not 32 or more");

@@ -9,10 +9,12 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
+import io.concordat.net.ClusterSecret;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What a peer says to a {@link Question}. */
 public sealed interface Answer {
@@ -49,6 +51,13 @@ public sealed interface Answer {
             return history.configuration() == null
                     ? first.enrolled()
                     : history.configuration().clients();
+        }
+
+        /** The reading of the secret's file with which this cluster was formed. */
+        public ClusterSecret reading(ClusterSecret secret) {
+            Stream<Bytes> present = clients().stream().map(EnrolledClient::key);
+            return secret.of(
+                    first.id(), Stream.concat(first.admins().stream(), present).toList());
         }
 
         @Override

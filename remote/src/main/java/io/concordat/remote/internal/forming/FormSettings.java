@@ -2,6 +2,7 @@ package io.concordat.remote.internal.forming;
 
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
+import io.concordat.runtime.internal.SavedText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +21,7 @@ public final class FormSettings {
     public static final String PEERS_VARIABLE = "CONCORDAT_PEERS";
     public static final String SELF_VARIABLE = "CONCORDAT_SELF";
     public static final String SECRET_VARIABLE = "CONCORDAT_SECRET_FILE";
-    private static final String SETTINGS_VARIABLE = "CONCORDAT_SETTINGS";
+    public static final String SETTINGS_VARIABLE = "CONCORDAT_SETTINGS";
 
     private FormSettings() {}
 
@@ -42,8 +43,9 @@ public final class FormSettings {
         }
         if (forms(given) || forms(all)) {
             put(all, SECRET_FILE, environment.get(SECRET_VARIABLE));
-            for (String setting :
-                    environment.getOrDefault(SETTINGS_VARIABLE, "").strip().split("\\s+", -1)) {
+            for (String setting : SavedText.withoutMarks(environment.getOrDefault(SETTINGS_VARIABLE, ""))
+                    .strip()
+                    .split("\\s+", -1)) {
                 int equals = setting.indexOf('=');
                 if (equals > 0) {
                     all.put(setting.substring(0, equals), setting.substring(equals + 1));
@@ -59,7 +61,7 @@ public final class FormSettings {
 
     private static void put(Map<String, String> settings, String key, @Nullable String value) {
         if (value != null && !value.isBlank()) {
-            settings.put(key, value);
+            settings.put(key, SavedText.withoutMarks(value));
         }
     }
 }

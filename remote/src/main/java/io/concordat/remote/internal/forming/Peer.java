@@ -2,9 +2,11 @@ package io.concordat.remote.internal.forming;
 
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.HostAddress;
+import io.concordat.runtime.internal.SavedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * One entry of a list of peers.
@@ -38,14 +40,43 @@ public record Peer(String name, HostAddress address) {
         return new Peer(name, new HostAddress(address.host().toLowerCase(Locale.ROOT), address.port()));
     }
 
+    /**
+     * Refuses what a list may say, but its writer cannot have meant. For a new member: a cluster that exists may have
+     * been formed with it.
+     */
+    public static void requireMeant(String list) {
+        for (String entry : entries(list)) {
+            String doubt = HostAddress.doubt(entry.substring(entry.indexOf('=') + 1));
+            if (doubt != null) {
+                throw ConfigRefused.usage("the peer " + doubt, EXAMPLE);
+            }
+        }
+    }
+
+    /** Commas, semicolons, spaces and line ends all separate. */
+    private static List<String> entries(String list) {
+        if (list.length() > LONGEST_LIST) {
+            throw tooLong();
+        }
+        String plain = SavedText.withoutMarks(list).replaceAll("[\\s\\h]+", " ").replaceAll(" ?= ?", "=");
+        // Among names, a space separates only before the next name. So a host with a space is reported as one.
+        return Stream.of(plain.split(plain.contains("=") ? "[,;]| (?=[^ ,;=]+=)" : "[,; ]", -1))
+                .map(String::strip)
+                .filter(entry -> !entry.isEmpty())
+                .toList();
+    }
+
+    private static ConfigRefused tooLong() {
+        return ConfigRefused.usage("the list of peers is too long", "at most " + MOST + " peers");
+    }
+
     /** In the given order. Throws {@link ConfigRefused}. */
     public static List<Peer> parseList(String text) {
-        if (text.isBlank()) {
+        List<String> entries = entries(text);
+        if (entries.isEmpty()) {
             throw ConfigRefused.usage("the list of peers is empty", EXAMPLE);
-        }
-        String[] entries = text.split(",", MOST + 1);
-        if (entries.length > MOST || text.length() > LONGEST_LIST) {
-            throw ConfigRefused.usage("the list of peers is too long", "at most " + MOST + " peers");
+        } else if (entries.size() > MOST) {
+            throw tooLong();
         }
         List<Peer> peers = new ArrayList<>();
         for (String entry : entries) {

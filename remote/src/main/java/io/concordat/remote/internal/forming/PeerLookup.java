@@ -118,7 +118,10 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
                     Answer.Formed cluster = found.join();
                     return new PeerLookup(
                             cluster,
-                            new ClientFile(secret.administrator(cluster.first().id()), true));
+                            new ClientFile(
+                                    cluster.reading(secret)
+                                            .administrator(cluster.first().id()),
+                                    true));
                 } else if (refused || deadline - System.nanoTime() <= 0) {
                     String why = "no cluster was found: " + reasons(all, answers);
                     throw refused
