@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A real kube-apiserver validates the manifest of the archive under the "restricted" pod security level, and the StatefulSet
 # controller creates its pods. Each pod's command then runs as a process on a loopback address of its own: the cluster forms,
-# a wiped first pod replaces itself, a fourth pod joins and leaves. No container runs. At most 5 minutes.
+# a wiped first pod replaces itself, a fourth pod joins and leaves, the etcd port opens. No container runs. At most 5 minutes.
 # Needs etcd, kubectl, kube-apiserver and kube-controller-manager (conda-forge: etcd, kubernetes). PORT: the first of 30 ports.
 . "$(dirname "$0")/lib.sh"
 needs etcd kubectl kube-apiserver kube-controller-manager openssl curl
@@ -51,7 +51,8 @@ start_control_plane() {
 address() { echo "127.0.0.$((10 + $1))"; }
 publish() { echo "$(address "$1") concordat-$1.concordat.test.svc" >> "$WORK/hosts"; }
 
-# in_pod I ARGUMENT...: becomes the program with the environment of pod I. Mount points and ports are moved.
+# in_pod I ARGUMENT...: becomes the program with the environment of pod I. Mount points and ports are moved,
+# and 0.0.0.0 becomes its own address.
 in_pod() {
   local i=$1 variables=()
   shift
@@ -59,7 +60,8 @@ in_pod() {
     . as $pod | {"metadata.name": .metadata.name, "metadata.namespace": .metadata.namespace, "status.podIP": $ip} as $fields
     | reduce $pod.spec.containers[0].env[] as $variable ({}; . as $known | .[$variable.name] =
         ($variable.value // $fields[$variable.valueFrom.fieldRef.fieldPath]
-         | gsub("\\$\\((?<name>\\w+)\\)"; $known[.name]) | gsub(":7400"; $port) | sub("^/"; $root + "/")))
+         | gsub("\\$\\((?<name>\\w+)\\)"; $known[.name]) | gsub(":7400"; $port) | gsub("0\\.0\\.0\\.0"; $ip)
+         | gsub("(?<start>^|=)/"; "\(.start)\($root)/")))
     | to_entries[] | "\(.key)=\(.value)"' "$WORK/pod-$i.json")
   exec env -u CONCORDAT_CLUSTER "${variables[@]}" CONCORDAT_JAVA_OPTIONS="-Djdk.net.hosts.file=$WORK/hosts" "$CONCORDAT" "$@"
 }
@@ -136,4 +138,12 @@ start_pod 2
 expect "it is ready again" ready 2
 expect "as the same member" voters '[2,3,4]'
 expect "the data is there" counts 3
+
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=etcd -days 1 \
+  -addext "subjectAltName=IP:$(address 1)" -keyout "$WORK/tls.key" -out "$WORK/tls.crt" 2> /dev/null
+cp "$WORK/tls.crt" "$WORK/ca.crt"
+for i in 0 1 2; do cp "$WORK"/{tls.key,tls.crt,ca.crt} "$WORK/pod-$i/etc/concordat-etcd/"; done
+expect "the running pods add the service etcd" run config set services counter,lock,limiter,etcd
+expect "its port serves a client with a certificate" within 30 curl -fsS --noproxy '*' --max-time 5 --cacert "$WORK/ca.crt" \
+  --cert "$WORK/tls.crt" --key "$WORK/tls.key" "https://$(address 1):$((PORT + 23))/health"
 finish "{\"kubernetes\":\"$VERSION\",\"seconds\":$SECONDS}"

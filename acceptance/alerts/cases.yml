@@ -130,3 +130,48 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat, group: main, severity: warning}
             exp_annotations: {summary: "Group main keeps answering BUSY. Lower the load, or raise its limits."}
+  # Pods vanish: one for a restart, then for good, then all. The other cluster has shrunk on purpose.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="concordat",instance="a"}', values: 1x14 stale}
+      - {series: 'up{job="concordat",instance="b"}', values: 1x14 stale}
+      - {series: 'up{job="concordat",instance="c"}', values: 1 1 stale 1 1 1 stale}
+      - {series: 'concordat_voters{job="concordat",instance="a"}', values: 3x14 stale}
+      - {series: 'up{job="concordat-small",instance="d"}', values: 1x20}
+      - {series: 'up{job="concordat-small",instance="e"}', values: 1 1 1 stale}
+      - {series: 'concordat_voters{job="concordat-small",instance="d"}', values: 2 2 1x18}
+    alert_rule_test:
+      - {alertname: ConcordatNodeMissing, eval_time: 5m}
+      - alertname: ConcordatNodeMissing
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: concordat, severity: warning}
+            exp_annotations: {summary: "concordat has fewer targets than voters. Find the missing pod; the cluster tolerates fewer faults."}
+      - {alertname: ConcordatAllNodesMissing, eval_time: 12m}
+      - alertname: ConcordatAllNodesMissing
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {job: concordat, severity: critical}
+            exp_annotations: {summary: "Prometheus finds no node of concordat. Check the pods, and the service discovery."}
+  # No node was ever found.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="other",instance="a"}', values: 1x5}
+    alert_rule_test:
+      - alertname: ConcordatAllNodesMissing
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: "Prometheus finds no node of any cluster. Check the pods, and the service discovery."}
+  # A link stays down, in a job with a label `node` of its own.
+  - interval: 1m
+    input_series:
+      - {series: 'concordat_voters{job="concordat",node="worker-7",exported_node="2"}', values: 3x20}
+      - {series: 'concordat_connected_voters{job="concordat",node="worker-7",exported_node="2"}', values: 3 2 3 2x17}
+    alert_rule_test:
+      - {alertname: ConcordatVoterUnreachable, eval_time: 11m}
+      - alertname: ConcordatVoterUnreachable
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {job: concordat, node: worker-7, exported_node: "2", severity: warning}
+            exp_annotations: {summary: "Node 2 has no connection to a voter. Its log names that member."}

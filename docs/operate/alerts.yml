@@ -1,4 +1,5 @@
 # Alert rules for Prometheus; see monitoring.md. They expect one job for each cluster, with a name that begins with "concordat".
+# A scrape job that has a label `node` of its own renames ours to `exported_node`.
 groups:
   - name: concordat
     rules:
@@ -16,6 +17,33 @@ groups:
         annotations:
           summary: "No node of {{ $labels.job }} answers. Check the nodes, and the network of Prometheus."
 
+      # Under service discovery a pod that is deleted or pending is no target. Its series ends, and does not become 0.
+      # Nodes of release 0.3 do not export the number of voters.
+      - alert: ConcordatNodeMissing
+        expr: |
+          count by (job) (up{job=~"concordat.*"})
+            < (max by (job) (concordat_voters) or max_over_time(count by (job) (up{job=~"concordat.*"})[1d:1m]))
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has fewer targets than voters. Find the missing pod; the cluster tolerates fewer faults."
+
+      - alert: ConcordatAllNodesMissing
+        expr: |
+          (count by (job) (last_over_time(up{job=~"concordat.*"}[1d])) unless count by (job) (up{job=~"concordat.*"}))
+            or absent_over_time(up{job=~"concordat.*"}[1d])
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Prometheus finds no node of {{ or $labels.job "any cluster" }}. Check the pods, and the service discovery.'
+
+      - alert: ConcordatVoterUnreachable
+        expr: concordat_connected_voters < concordat_voters
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ or $labels.exported_node $labels.node }} has no connection to a voter. Its log names that member."
+
       - alert: ConcordatNoReadyLeader
         expr: max by (job, group) (concordat_leader * concordat_ready) == 0
         for: 1m
@@ -28,27 +56,27 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} is not ready in group {{ $labels.group }}: {{ $labels.condition }}."
+          summary: "Node {{ or $labels.exported_node $labels.node }} is not ready in group {{ $labels.group }}: {{ $labels.condition }}."
 
       - alert: ConcordatMemberBroken
         expr: concordat_condition{condition=~"disk-full|states-differ|machine-blocked|failed"} == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.node }} reports {{ $labels.condition }} in group {{ $labels.group }}. Read its log."
+          summary: "Node {{ or $labels.exported_node $labels.node }} reports {{ $labels.condition }} in group {{ $labels.group }}. Read its log."
 
       # A repair often ends between two scrapes.
       - alert: ConcordatStateDiffered
         expr: delta(concordat_differed_index[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The state of node {{ $labels.node }} has differed from a quorum in group {{ $labels.group }}. Read its log."
+          summary: "The state of node {{ or $labels.exported_node $labels.node }} has differed from a quorum in group {{ $labels.group }}. Read its log."
 
       - alert: ConcordatByzantineMember
         expr: concordat_byzantine_reports_total > 0
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.node }} has seen contradicting messages of a member. Run concordat evidence."
+          summary: "Node {{ or $labels.exported_node $labels.node }} has seen contradicting messages of a member. Run concordat evidence."
 
       - alert: ConcordatFrequentLeaderChanges
         expr: max by (job, group) (changes(concordat_term[15m])) > 4
@@ -62,21 +90,21 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} has less than twice disk.reserve free. Free space on its disk."
+          summary: "Node {{ or $labels.exported_node $labels.node }} has less than twice disk.reserve free. Free space on its disk."
 
       - alert: ConcordatDiskFillsUp
         expr: predict_linear(concordat_disk_free_bytes[1h], 4 * 3600) < concordat_disk_reserve_bytes
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "At this rate, node {{ $labels.node }} reaches disk.reserve within four hours."
+          summary: "At this rate, node {{ or $labels.exported_node $labels.node }} reaches disk.reserve within four hours."
 
       - alert: ConcordatSlowDisk
         expr: histogram_quantile(0.99, rate(concordat_sync_duration_seconds_bucket[5m])) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One in 100 synced writes of node {{ $labels.node }} takes more than 250 ms."
+          summary: "One in 100 synced writes of node {{ or $labels.exported_node $labels.node }} takes more than 250 ms."
 
       - alert: ConcordatOverloaded
         expr: sum by (job, group) (rate(concordat_refused_busy_total[5m])) > 1

@@ -14,6 +14,17 @@ spec:
     - {name: peers, port: 7400}
     - {name: clients, port: 7401}
     - {name: http, port: 7402}
+    - {name: etcd, port: 7403}
+---
+# For etcd's clients and Envoy. It answers once the cluster has the service etcd, and leads only to ready pods.
+apiVersion: v1
+kind: Service
+metadata:
+  name: concordat-etcd
+spec:
+  selector: {app.kubernetes.io/name: concordat}
+  ports:
+    - {name: etcd, port: 2379, targetPort: etcd}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -21,6 +32,7 @@ metadata:
   name: concordat
 spec:
   maxUnavailable: 1
+  # No unhealthyPodEvictionPolicy: a pod that is not ready may still vote. So a drain waits while there is no quorum.
   selector:
     matchLabels: {app.kubernetes.io/name: concordat}
 ---
@@ -30,7 +42,8 @@ metadata:
   name: concordat
 spec:
   serviceName: concordat
-  # Further pods join by themselves while the secret is valid. Run `concordat member remove` before you lower this.
+  # Change it here and not with `kubectl scale`, which the next `kubectl apply` would undo. Further pods join by
+  # themselves while the secret is valid. Run `concordat member remove` before you lower it.
   replicas: 3
   # Otherwise the first pod would wait for ever for the other founders.
   podManagementPolicy: Parallel
@@ -79,8 +92,12 @@ spec:
               value: $(POD)=$(POD).concordat.$(NAMESPACE).svc:7400
             - name: CONCORDAT_SECRET_FILE
               value: /etc/concordat/secret
+            # `kubectl port-forward` needs the ports on 0.0.0.0.
             - name: CONCORDAT_SETTINGS
-              value: listen=$(POD_IP) http.enabled=true http.listen=$(POD_IP) jvm.heap=512MiB
+              value: >-
+                listen=$(POD_IP) http.enabled=true http.listen=0.0.0.0 jvm.heap=512MiB
+                etcd.listen=0.0.0.0 etcd.certificate=/etc/concordat-etcd/tls.crt etcd.key=/etc/concordat-etcd/tls.key
+                etcd.client-ca=/etc/concordat-etcd/ca.crt
             # Commands in `kubectl exec` keep files there that they can fetch again. /tmp ends with the pod, so copy
             # the key of a new administrator out of it before you revoke the secret or switch to pbft.
             - name: XDG_STATE_HOME
@@ -89,6 +106,7 @@ spec:
             - {name: peers, containerPort: 7400}
             - {name: clients, containerPort: 7401}
             - {name: http, containerPort: 7402}
+            - {name: etcd, containerPort: 7403}
           # The HTTP port opens when the node has a cluster. It waits an hour for the other founders.
           startupProbe:
             httpGet: {path: /livez, port: http}
@@ -102,6 +120,7 @@ spec:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
+            failureThreshold: 2
           resources:
             requests: {cpu: 500m, memory: 1536Mi}
             limits: {memory: 1536Mi}
@@ -112,10 +131,14 @@ spec:
           volumeMounts:
             - {name: node, mountPath: /node}
             - {name: secret, mountPath: /etc/concordat, readOnly: true}
+            - {name: etcd-tls, mountPath: /etc/concordat-etcd, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: secret
           secret: {secretName: concordat, defaultMode: 0440}
+        # Needed only with the service etcd. A renewed certificate needs no restart.
+        - name: etcd-tls
+          secret: {secretName: concordat-etcd, defaultMode: 0440, optional: true}
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
