@@ -4,12 +4,15 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.FrameLimits;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.GuestTransport;
+import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.process.NodeShutdown;
@@ -178,6 +181,7 @@ public final class Forming implements AutoCloseable {
     private void form(List<Answer.Empty> founders) throws IOException {
         // Only now: a node that joins has the limits of its cluster.
         InitialLimits.requireQuota(draft.settings(), draft.groups().size());
+        ConfigurationChecks.ofFrames(FrameLimits.of(ConfigKeys.limits(draft.settings()), founders.size()), null);
         byte[] id = new byte[16];
         new SecureRandom().nextBytes(id);
         ClusterFile first = plan.first(draft, Bytes.wrap(id), founders);

@@ -196,7 +196,9 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
         try {
             ConfigurationChecks.ofStart(next);
             ConfigurationChecks.ofChange(next);
-            IneffectiveSettings.refuseNew(newest().settings(), next.settings());
+            if (next.groups().stream().anyMatch(group -> group.services().contains("etcd"))) {
+                IneffectiveSettings.refuseNew(newest().settings(), next.settings());
+            }
             checkHere(next);
         } catch (ConfigRefused e) {
             throw HostedNode.refused(e);

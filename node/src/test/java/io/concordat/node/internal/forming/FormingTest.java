@@ -248,6 +248,14 @@ class FormingTest {
     }
 
     @Test
+    void limitsThatCannotHoldFormNoCluster() throws Exception {
+        start("a", member("a").peers(peer("a")).set("etcd.quota", "2GiB"));
+        assertThatThrownBy(() -> members.get("a").id()).hasMessageContaining("has the effect of 112MiB");
+        start("b", member("b").peers(peer("b")).set("limits.peer-frame-bytes", "256KiB"));
+        assertThatThrownBy(() -> members.get("b").id()).hasMessageContaining("must each be at least");
+    }
+
+    @Test
     void aKeyThatHasRunGetsNoNewData() throws Exception {
         start("a", member("a").peers(peer("a")));
         assertThat(submit("a")).isEqualTo("1");
