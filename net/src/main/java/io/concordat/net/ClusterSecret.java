@@ -12,6 +12,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,10 @@ public final class ClusterSecret {
         String text = SavedText.decode(content);
         // Random bytes may begin like UTF-16.
         int highest = SavedText.charset(content).equals(StandardCharsets.UTF_8) ? 0xfffc : 0x7ff;
-        byte[] utf8 = text.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] utf8 = text.lines()
+                .map(String::stripTrailing)
+                .collect(Collectors.joining("\n"))
+                .getBytes(StandardCharsets.UTF_8);
         return text.chars().anyMatch(c -> c > highest) ? "" : new String(utf8, StandardCharsets.ISO_8859_1).strip();
     }
 

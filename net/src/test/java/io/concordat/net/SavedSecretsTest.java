@@ -26,6 +26,7 @@ class SavedSecretsTest {
         String windows = text.replace("\n", "\r\n");
         return List.of(
                 windows.getBytes(UTF_8),
+                text.replace("\n", " \r").getBytes(UTF_8),
                 ("\ufeff" + text).getBytes(UTF_8),
                 ("\ufeff" + windows).getBytes(UTF_16LE),
                 text.getBytes(UTF_16LE),
