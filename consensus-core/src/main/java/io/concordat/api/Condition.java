@@ -18,7 +18,10 @@ public record Condition(String group, String code, String message) {
     public static final String BEHIND = "behind";
     /** The member recovers from a state loss. */
     public static final String RECOVERY = "recovery";
-    /** The cluster is in a later epoch, and the member fetches the state at its beginning. */
+    /**
+     * The cluster is in a later epoch, and the member fetches the state at its beginning. Or it is a learner that is
+     * about to make itself a voter.
+     */
     public static final String JOINING = "joining";
 
     /** The node is no member any more, and may be stopped. */

@@ -80,7 +80,7 @@ public final class RunningNode extends HostedNode {
     private final Object ports = new Object();
 
     private @Nullable HttpPort http;
-    private @Nullable SelfPromotion promotion;
+    private volatile @Nullable SelfPromotion promotion;
     private @Nullable Resignation resignation;
     private ClusterConnection.@Nullable Groups clients;
     private long clientsEpoch;
@@ -277,7 +277,17 @@ public final class RunningNode extends HostedNode {
             conditions.add(new Condition(
                     "main", Condition.MISSING_LINK, "no connection to node " + names + ", which other members reach"));
         }
+        if (conditions.isEmpty() && awaitsItsVote()) {
+            conditions.add(new Condition("main", Condition.JOINING, "it has caught up, and is no voter yet"));
+        }
         return List.copyOf(conditions);
+    }
+
+    /** A learner in the place of a lost voter must not look as if the cluster could lose another one. */
+    private boolean awaitsItsVote() {
+        SelfPromotion byToken = promotion;
+        return ((byToken != null && byToken.isTrying()) || (secret != null && secret.isJoining()))
+                && configuration().roster().voter(id()).isEmpty();
     }
 
     private void followAddress() throws StartRefused {

@@ -28,6 +28,10 @@ final class AddressOptions {
     /** @param usualPort for a host, if no port was given */
     MemberAddress address(ToIntFunction<String> usualPort) {
         HostAddress named = HostAddress.parse(host, -1);
+        String doubt = HostAddress.doubt(host);
+        if (doubt != null) {
+            throw CommandFailed.usage("the host " + doubt, "");
+        }
         if (named.port() >= 0 && basePort != null && named.port() != basePort) {
             throw CommandFailed.usage("two ports: " + named.port() + " and " + basePort, "HOST:PORT or --base-port");
         }

@@ -41,6 +41,7 @@ public final class SecretHolder implements AutoCloseable {
     private final Ed25519Key administrator;
     private final FormingProgress progress;
     private final OwnedThreads threads = new OwnedThreads();
+    private volatile @Nullable Thread joining;
 
     private SecretHolder(NetworkEpochs epochs, ClusterSecret secret) {
         this.epochs = epochs;
@@ -93,8 +94,15 @@ public final class SecretHolder implements AutoCloseable {
         Path marker = epochs.directory.home().resolve(FormingDirectory.JOINING);
         // `concordat join` writes a marker with content, and its token decides about the promotion.
         if (Files.exists(marker) && marker.toFile().length() == 0) {
-            threads.create("concordat-joining", () -> promote(marker)).start();
+            Thread thread = threads.create("concordat-joining", () -> promote(marker));
+            joining = thread;
+            thread.start();
         }
+    }
+
+    public boolean isJoining() {
+        Thread thread = joining;
+        return thread != null && thread.isAlive();
     }
 
     private void promote(Path marker) {

@@ -54,6 +54,10 @@ public final class SelfPromotion implements AutoCloseable {
         }
     }
 
+    public boolean isTrying() {
+        return thread.isAlive();
+    }
+
     private void run() {
         try (admin) {
             String said = "";

@@ -127,6 +127,9 @@ class FormingTest {
         DurableFiles.deleteTree(home.resolve("a"));
         start("a", member("a"));
         start("d", member("d").self(peer("d")));
+        eventually("the new member is ready", () -> members.get("d").ready());
+        assertThat(List.of("b", "c", "d")).as("ready only as a voter").anyMatch(name -> voters(name)
+                .contains("d"));
         assertThat(List.of(submit("a"), submit("d"))).containsExactly("4", "5");
         assertThat(id("a")).isEqualTo(id("b"));
         eventually("both vote", () -> voters("b").equals(List.of("a", "b", "c", "d")));
