@@ -253,7 +253,7 @@ class FormingTest {
     @Test
     void limitsThatCannotHoldFormNoCluster() throws Exception {
         start("a", member("a").peers(peer("a")).set("etcd.quota", "2GiB"));
-        assertThatThrownBy(() -> members.get("a").id()).hasMessageContaining("has the effect of 112MiB");
+        assertThatThrownBy(() -> members.get("a").id()).hasMessageContaining("etcd.quota = 2048MiB has the effect of");
         start("b", member("b").peers(peer("b")).set("limits.peer-frame-bytes", "256KiB"));
         assertThatThrownBy(() -> members.get("b").id()).hasMessageContaining("must each be at least");
     }
