@@ -149,6 +149,6 @@ final class CommonVersions {
                 ErrorCode.WRONG_VERSION,
                 without.isEmpty()
                         ? "the voters have no common version of " + what + "; by node: " + byNode
-                        : "the nodes " + shown + " do not have " + what + "; restart them with its code first");
+                        : "the nodes " + without + " do not have " + what + "; restart them with its code first");
     }
 }

@@ -19,7 +19,7 @@ public final class SideBySide {
     }
 
     /**
-     * Returns the results in the order of {@code items}. With one thread or one item, the caller's thread does the work.
+     * Returns the results in the order of {@code items}. With one thread or one item, the caller does the work.
      * After a failure no further step begins, and the failure of the earliest item is thrown. In any case, no step runs
      * any more when this method ends.
      */

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The users and roles of a store at one moment. Immutable and thread-safe.
  *
  * <p>While authentication is enabled they include a secret. No query returns it, so only members have it. They sign
- * tokens with it, and send a pass that is derived from it with each command. So a token is valid at every node, and a native client
- * cannot send the store a command in the name of a user.
+ * tokens with it, and send a pass that is derived from it with each command. So a token is valid at every node, and a
+ * native client cannot send the store a command in the name of a user.
  */
 public final class Accounts {
     /** The name of the user who cannot be deleted, and of the role that may do everything. */
