@@ -10,7 +10,7 @@
 # takes a second each. A bug that passes them meets all tests of its modules, then the seeds of the simulator.
 MUTANTS="$ROOT/acceptance/mutants"
 SCRATCH="$ROOT/target/acceptance/scratch"
-MODULES="consensus-core client engine raft pbft storage net services simulation remote node jepsen cli"
+MODULES="consensus-core client engine raft pbft storage net services simulation remote node jepsen etcd cli"
 SEEDS=$(scaled 1000 20)
 JOBS=${JOBS:-$(nproc)}
 
@@ -66,7 +66,7 @@ header() {
 # all bugs that it is the control of. A test that the bug's file names is "MODULE CLASS#METHOD".
 named_tests() {
   local name test bug bugs=$1
-  [ "$1" != harmless-engine ] || bugs=$(planted HUQWLN)
+  [ "$1" != harmless-engine ] || bugs=$(planted HUQWLNA)
   name=$(sed -E 's/^harmless$/[RSX][0-9]{2}[a-z]?/; s/^harmless-pbft$/P[0-9]{2}[a-z]?/; s/^harmless-engine$/H[0-9]{2}[a-z]?/; s/([a-z])$/\1?/' <<< "$1")
   (cd "$SCRATCH" && {
     grep -lrE "[ _]${name}_" --include='*Test.java' */src/test/java

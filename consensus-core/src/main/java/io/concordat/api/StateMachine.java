@@ -84,6 +84,31 @@ public interface StateMachine {
         return false;
     }
 
+    /**
+     * The names that {@code command} reads and writes. Asked before {@link #apply}, and only if the sender's key is
+     * restricted to some {@link io.concordat.change.Right rights}. If one is missing, the command is refused with
+     * {@code WRONG_IDENTITY}. By default, and after an exception, the key needs the right to write the whole machine.
+     *
+     * <p>It decides results, so it must be deterministic, change nothing, and change only with the {@link #version}.
+     */
+    default Access accessOfCommand(Bytes command) {
+        return Access.WRITE_ALL;
+    }
+
+    /** As {@link #accessOfCommand}, before {@link #query}. By default it needs to read the whole machine. */
+    default Access accessOfQuery(Bytes query) {
+        return Access.READ_ALL;
+    }
+
+    /**
+     * As {@link #accessOfCommand}, for an event that was {@link Expiry#emit emitted}. A session whose key lacks the
+     * right does not get it, so a subscription falls silent with its right. By default the key must be able to read
+     * the whole machine.
+     */
+    default Access accessOfEvent(Bytes event) {
+        return Access.READ_ALL;
+    }
+
     /** Answers a query without changing the state. After an exception or null, the caller gets {@code INTERNAL}. */
     Bytes query(Query query);
 

@@ -30,6 +30,35 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
     /** Answers a query and changes nothing. */
     protected abstract R answer(Q query, Query context);
 
+    /** As {@link #accessOfCommand}. */
+    protected Access commandAccess(Q command) {
+        return Access.WRITE_ALL;
+    }
+
+    /** As {@link #accessOfQuery}. */
+    protected Access queryAccess(Q query) {
+        return Access.READ_ALL;
+    }
+
+    @Override
+    public Access accessOfCommand(Bytes command) {
+        return access(command, this::commandAccess);
+    }
+
+    @Override
+    public Access accessOfQuery(Bytes query) {
+        return access(query, this::queryAccess);
+    }
+
+    /** A request that cannot be read does not reach the machine, and its sender is told so. */
+    private Access access(Bytes bytes, Function<Q, Access> machine) {
+        try {
+            return machine.apply(requests.decode(bytes));
+        } catch (MalformedException e) {
+            return Access.NONE;
+        }
+    }
+
     @Override
     public final Bytes apply(Command command) {
         return serve(command.bytes(), request -> execute(request, command));

@@ -5,12 +5,19 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.RightsTable;
+import io.concordat.change.internal.RightsTable.Grant;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +32,12 @@ public final class Configuration {
     private static final int FORMAT = 1;
     private static final Bytes DOMAIN = Bytes.utf8("concordat/configuration/1\n");
 
+    /**
+     * The encoding holds the rights among the settings, under this name. Clients of release 0.3 follow the changes of a
+     * cluster, and can read no other format, but they keep settings that they do not know.
+     */
+    private static final String RIGHTS = "clients.rights";
+
     private final Content content;
     private final Bytes encoded;
     private final Hash digest;
@@ -36,7 +49,8 @@ public final class Configuration {
             Roster roster,
             List<EnrolledClient> clients,
             List<GroupDefinition> groups,
-            Settings settings) {
+            Settings settings,
+            RightsTable rights) {
         Content {
             clients = clients.stream()
                     .sorted(Comparator.comparing(EnrolledClient::key))
@@ -51,6 +65,9 @@ public final class Configuration {
                     "the client", clients.stream().map(EnrolledClient::name).filter(n -> !n.isEmpty()));
             Fields.requireDistinct("the group number", groups.stream().map(GroupDefinition::id));
             Fields.requireDistinct("the group", groups.stream().map(GroupDefinition::name));
+            if (settings.values().containsKey(RIGHTS)) {
+                throw new IllegalArgumentException(RIGHTS + " is no setting");
+            }
             if (epoch < 0 || revision < 1) {
                 throw new IllegalArgumentException("epoch " + epoch + " with engine revision " + revision);
             }
@@ -59,6 +76,10 @@ public final class Configuration {
 
     private Configuration(Content content) {
         this.content = content;
+        TreeMap<String, String> entries = new TreeMap<>(content.settings.values());
+        if (!content.rights.isEmpty()) {
+            entries.put(RIGHTS, content.rights.encode());
+        }
         ByteWriter out = new ByteWriter(2_048)
                 .u8(FORMAT)
                 .u64(content.epoch)
@@ -68,7 +89,7 @@ public final class Configuration {
                 .encode(out)
                 .list(content.clients, EnrolledClient::encode)
                 .list(content.groups, GroupDefinition::encode)
-                .list(content.settings.values().entrySet(), (each, to) -> to.sized(Bytes.utf8(each.getKey()))
+                .list(entries.entrySet(), (each, to) -> to.sized(Bytes.utf8(each.getKey()))
                         .sized(Bytes.utf8(each.getValue())))
                 .toBytes();
         this.digest = Hash.of(DOMAIN, encoded);
@@ -81,7 +102,7 @@ public final class Configuration {
             List<GroupDefinition> groups,
             Settings settings,
             int revision) {
-        return new Configuration(new Content(0, revision, 0, roster, clients, groups, settings));
+        return new Configuration(new Content(0, revision, 0, roster, clients, groups, settings, RightsTable.NONE));
     }
 
     public long epoch() {
@@ -137,16 +158,18 @@ public final class Configuration {
 
     /** The same configuration for the next epoch. */
     public Configuration next() {
-        return new Configuration(
-                new Content(epoch() + 1, revision(), lastNode(), roster(), clients(), groups(), settings()));
+        return new Configuration(new Content(
+                epoch() + 1, revision(), lastNode(), roster(), clients(), groups(), settings(), content.rights));
     }
 
     public Configuration withRevision(int revision) {
-        return new Configuration(new Content(epoch(), revision, lastNode(), roster(), clients(), groups(), settings()));
+        return new Configuration(
+                new Content(epoch(), revision, lastNode(), roster(), clients(), groups(), settings(), content.rights));
     }
 
     public Configuration withRoster(Roster roster) {
-        return new Configuration(new Content(epoch(), revision(), lastNode(), roster, clients(), groups(), settings()));
+        return new Configuration(
+                new Content(epoch(), revision(), lastNode(), roster, clients(), groups(), settings(), content.rights));
     }
 
     public Configuration withProtocol(String protocol) {
@@ -168,8 +191,75 @@ public final class Configuration {
         return roster().members().stream().filter(member -> member.node() != node);
     }
 
+    /** A key keeps its rights, unless it is left out or becomes an administrator's. */
     public Configuration withClients(List<EnrolledClient> clients) {
-        return new Configuration(new Content(epoch(), revision(), lastNode(), roster(), clients, groups(), settings()));
+        RightsTable kept = content.rights.retaining(restrictable(clients));
+        return new Configuration(
+                new Content(epoch(), revision(), lastNode(), roster(), clients, groups(), settings(), kept));
+    }
+
+    private static Set<Bytes> restrictable(List<EnrolledClient> clients) {
+        return clients.stream()
+                .filter(client -> !client.admin())
+                .map(EnrolledClient::key)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The rights of a client key; empty if it is not restricted, and may read and write everything. */
+    public Optional<List<Right>> rights(Bytes key) {
+        return Optional.ofNullable(content.rights.byKey().get(key)).map(grants -> grants.stream()
+                .map(grant -> new Right(
+                        grant.group() == Grant.EVERY_GROUP
+                                ? Right.EVERY_GROUP
+                                : group(grant.group())
+                                        .map(GroupDefinition::name)
+                                        .orElse(""),
+                        grant.prefix().toUtf8(),
+                        grant.writes()))
+                .toList());
+    }
+
+    /**
+     * Restricts an enrolled key that is no administrator's to {@code rights}, in place of those that it has. Of several
+     * rights for one group and prefix, the last one counts.
+     */
+    public Configuration withRights(Bytes key, List<Right> rights) {
+        if (!restrictable(clients()).contains(key)) {
+            throw new IllegalArgumentException(
+                    "only a client that is enrolled can be restricted, and no administrator");
+        }
+        return with(content.rights.with(key, rights.stream().map(this::grant).toList()));
+    }
+
+    private Grant grant(Right right) {
+        Bytes prefix = Bytes.utf8(right.prefix());
+        if (right.group().equals(Right.EVERY_GROUP)) {
+            return new Grant(Grant.EVERY_GROUP, prefix, right.writes());
+        }
+        GroupDefinition group = group(right.group())
+                .orElseThrow(() -> new IllegalArgumentException("there is no group '" + right.group() + "'"));
+        List<String> starts =
+                group.services().stream().map(service -> service + "/").toList();
+        if (!starts.isEmpty()
+                && starts.stream()
+                        .noneMatch(start -> start.startsWith(right.prefix())
+                                || right.prefix().startsWith(start))) {
+            throw new IllegalArgumentException("no name in the group '" + group.name() + "' begins with '"
+                    + right.prefix() + "'; each begins with one of " + starts);
+        }
+        return new Grant(group.id(), prefix, right.writes());
+    }
+
+    /** Lets a key read and write everything again. */
+    public Configuration withoutRestriction(Bytes key) {
+        return with(content.rights.retaining(content.rights.byKey().keySet().stream()
+                .filter(other -> !other.equals(key))
+                .toList()));
+    }
+
+    private Configuration with(RightsTable rights) {
+        return new Configuration(
+                new Content(epoch(), revision(), lastNode(), roster(), clients(), groups(), settings(), rights));
     }
 
     /** Adds {@code group}, or replaces the one with its number. */
@@ -177,11 +267,13 @@ public final class Configuration {
         List<GroupDefinition> all = Stream.concat(
                         groups().stream().filter(each -> each.id() != group.id()), Stream.of(group))
                 .toList();
-        return new Configuration(new Content(epoch(), revision(), lastNode(), roster(), clients(), all, settings()));
+        return new Configuration(
+                new Content(epoch(), revision(), lastNode(), roster(), clients(), all, settings(), content.rights));
     }
 
     public Configuration withSettings(Settings settings) {
-        return new Configuration(new Content(epoch(), revision(), lastNode(), roster(), clients(), groups(), settings));
+        return new Configuration(
+                new Content(epoch(), revision(), lastNode(), roster(), clients(), groups(), settings, content.rights));
     }
 
     public Configuration withSetting(String key, String value) {
@@ -207,14 +299,16 @@ public final class Configuration {
                     "a configuration of format " + format + " with " + encoded.length() + " bytes");
         }
         try {
-            Configuration decoded = new Configuration(new Content(
-                    in.u64(),
-                    in.u32(),
-                    in.u32(),
-                    Roster.decode(in),
-                    in.list(36, EnrolledClient::decode),
-                    in.list(24, GroupDefinition::decode),
-                    settings(in)));
+            long epoch = in.u64();
+            int revision = in.u32();
+            int lastNode = in.u32();
+            Roster roster = Roster.decode(in);
+            List<EnrolledClient> clients = in.list(36, EnrolledClient::decode);
+            List<GroupDefinition> groups = in.list(24, GroupDefinition::decode);
+            SortedMap<String, String> entries = entries(in);
+            RightsTable rights = RightsTable.decode(Objects.requireNonNullElse(entries.remove(RIGHTS), ""));
+            Configuration decoded = new Configuration(
+                    new Content(epoch, revision, lastNode, roster, clients, groups, new Settings(entries), rights));
             if (!decoded.encoded.equals(encoded)) {
                 throw new MalformedException("a configuration that is not in its canonical encoding");
             }
@@ -224,12 +318,12 @@ public final class Configuration {
         }
     }
 
-    private static Settings settings(ByteReader in) throws MalformedException {
+    private static SortedMap<String, String> entries(ByteReader in) throws MalformedException {
         TreeMap<String, String> values = new TreeMap<>();
         for (int left = in.count(8); left > 0; left--) {
             values.put(Fields.text(in), Fields.text(in));
         }
-        return new Settings(values);
+        return values;
     }
 
     @Override

@@ -114,7 +114,7 @@ public enum ErrorCode {
             Outcome.REFUSED,
             false,
             8,
-            "The key is not enrolled, or not for this role. A join token works once, and expires.",
+            "The key is not enrolled, not for this role, or lacks the right. A join token works once, and expires.",
             "Check the key file, and `concordat client ls`."),
     WRONG_CONFIGURATION(
             Outcome.REFUSED,

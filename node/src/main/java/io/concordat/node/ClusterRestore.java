@@ -4,6 +4,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupLimits;
@@ -265,12 +266,14 @@ public final class ClusterRestore {
         TreeMap<String, String> agreed = new TreeMap<>(saved.settings().values());
         agreed.putAll(layout.settingsOf(ConfigKey.Scope.CLUSTER));
         agreed.remove("protocol");
-        return Configuration.first(
-                new Roster(layout.protocol(), members),
-                Invitation.withoutNodeNumbers(saved.clients()),
-                saved.groups(),
-                ConfigKeys.explicit(Settings.of(agreed)),
-                saved.revision());
+        return ClientRights.carried(
+                saved,
+                Configuration.first(
+                        new Roster(layout.protocol(), members),
+                        Invitation.withoutNodeNumbers(saved.clients()),
+                        saved.groups(),
+                        ConfigKeys.explicit(Settings.of(agreed)),
+                        saved.revision()));
     }
 
     /** A backup holds no private key, so the identities that {@code init} writes are drawn anew. */

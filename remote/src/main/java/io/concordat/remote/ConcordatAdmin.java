@@ -7,6 +7,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.Right;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
@@ -32,10 +33,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +46,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * All that an administrator does to a running cluster. It changes members, keys, settings, groups, versions and the
@@ -243,6 +247,91 @@ public final class ConcordatAdmin implements AutoCloseable {
         return new ClientFile(key, admin).write();
     }
 
+    /** Enrols a key that has only {@code rights} from its first moment. */
+    public Configuration addClient(EnrolledClient client, List<Right> rights) {
+        return change(next -> checked(() -> next.withClients(Stream.concat(
+                                next.clients().stream()
+                                        .filter(each -> !each.key().equals(client.key())),
+                                Stream.of(client))
+                        .toList())
+                .withRights(client.key(), rights)));
+    }
+
+    /** As {@link #addClient(String, boolean)}, for a client that has only {@code rights}. */
+    public String addClient(String name, List<Right> rights) {
+        Ed25519Key key = Ed25519Key.generate(new SecureRandom());
+        addClient(checked(() -> new EnrolledClient(name, key.publicKey(), false)), rights);
+        return new ClientFile(key, false).write();
+    }
+
+    /** The rights of a client, by its name or its key in hex; empty if it is not restricted. */
+    public Optional<List<Right>> rights(String nameOrKey) {
+        Configuration now = configuration();
+        return now.rights(keyOf(nameOrKey, now));
+    }
+
+    /** Restricts a client to {@code rights}, in place of those that it has. An administrator cannot be restricted. */
+    public Configuration setRights(String nameOrKey, List<Right> rights) {
+        return change(next -> checked(() -> next.withRights(keyOf(nameOrKey, next), rights)));
+    }
+
+    /** Adds rights, or replaces those for the same group and prefix. A client that had none is restricted to them. */
+    public Configuration grant(String nameOrKey, List<Right> rights) {
+        return change(next -> {
+            Bytes key = keyOf(nameOrKey, next);
+            List<Right> all = new ArrayList<>(next.rights(key).orElse(List.of()));
+            all.addAll(rights);
+            return checked(() -> next.withRights(key, all));
+        });
+    }
+
+    /**
+     * Takes away the rights for exactly these prefixes. A client that loses its last right can do nothing. A prefix for
+     * which it has no right is refused, because the client might keep what was meant.
+     */
+    public Configuration withdraw(String nameOrKey, String group, List<String> prefixes) {
+        Configuration now = configuration();
+        Bytes key = keyOf(nameOrKey, now);
+        for (String prefix : prefixes) {
+            if (now.rights(key).orElse(List.of()).stream()
+                    .noneMatch(right ->
+                            right.group().equals(group) && right.prefix().equals(prefix))) {
+                throw new ClientException(
+                        ErrorCode.USAGE,
+                        "the client '" + nameOrKey + "' has no right for exactly '" + prefix + "' in the group '"
+                                + group + "'; "
+                                + now.rights(key)
+                                        .map(all -> "it has "
+                                                + all.stream()
+                                                        .map(right -> right.group() + ":" + right.prefix())
+                                                        .toList())
+                                        .orElse("it is not restricted, so grant what it may keep"));
+            }
+        }
+        return change(next -> checked(() -> next.withRights(
+                key,
+                next.rights(key).orElse(List.of()).stream()
+                        .filter(right -> !right.group().equals(group) || !prefixes.contains(right.prefix()))
+                        .toList())));
+    }
+
+    /** Lets a client read and write everything again. */
+    public Configuration liftRestriction(String nameOrKey) {
+        return change(next -> next.withoutRestriction(keyOf(nameOrKey, next)));
+    }
+
+    private static Bytes keyOf(String nameOrKey, Configuration in) {
+        return find(nameOrKey, in.clients()).orElseThrow(() -> noSuchClient(nameOrKey, in.clients()));
+    }
+
+    private static Optional<Bytes> find(String nameOrKey, List<EnrolledClient> all) {
+        return all.stream()
+                .filter(client -> (!nameOrKey.isEmpty() && client.name().equals(nameOrKey))
+                        || client.key().toHex().equals(nameOrKey.toLowerCase(Locale.ROOT)))
+                .map(EnrolledClient::key)
+                .findFirst();
+    }
+
     /** As {@link ClusterChanges#revokeClient}. */
     public Configuration revokeClient(Bytes publicKey) {
         return await(changes.revokeClient(publicKey, timeout));
@@ -254,20 +343,22 @@ public final class ConcordatAdmin implements AutoCloseable {
      */
     public Configuration revokeClient(String nameOrKey) {
         List<EnrolledClient> all = clients();
-        for (EnrolledClient client : all) {
-            if ((!nameOrKey.isEmpty() && client.name().equals(nameOrKey))
-                    || client.key().toHex().equals(nameOrKey.toLowerCase(Locale.ROOT))) {
-                return revokeClient(client.key());
-            }
+        Optional<Bytes> key = find(nameOrKey, all);
+        if (key.isPresent()) {
+            return revokeClient(key.get());
         }
         if (wasOfAMember(nameOrKey)) {
             return configuration();
         }
+        throw noSuchClient(nameOrKey, all);
+    }
+
+    private static ClientException noSuchClient(String nameOrKey, List<EnrolledClient> all) {
         List<String> names = all.stream()
                 .map(EnrolledClient::name)
                 .filter(name -> !name.isEmpty())
                 .toList();
-        throw new ClientException(
+        return new ClientException(
                 ErrorCode.USAGE, "no enrolled client has the name or key '" + nameOrKey + "'; the names are " + names);
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.services;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +157,27 @@ public final class Services implements StateMachine {
     @Override
     public boolean keyedOnly(Bytes command) {
         return call(command, false, (machine, prefix, own) -> machine.keyedOnly(own));
+    }
+
+    /** Each name begins with that of the service and a slash. To be told that a service is unknown takes no right. */
+    @Override
+    public Access accessOfCommand(Bytes command) {
+        return access(command, StateMachine::accessOfCommand);
+    }
+
+    @Override
+    public Access accessOfQuery(Bytes query) {
+        return access(query, StateMachine::accessOfQuery);
+    }
+
+    @Override
+    public Access accessOfEvent(Bytes event) {
+        return access(event, StateMachine::accessOfEvent);
+    }
+
+    private Access access(Bytes marked, BiFunction<StateMachine, Bytes, Access> ask) {
+        return call(marked, Access.NONE, (machine, prefix, own) -> ask.apply(machine, own)
+                .under(Bytes.utf8(name(prefix) + "/")));
     }
 
     private StateMachine reach(StateMachine machine) {

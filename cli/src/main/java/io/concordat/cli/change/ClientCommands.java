@@ -13,12 +13,15 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.Json;
 import io.concordat.remote.ClusterConnection;
+import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,12 +31,13 @@ import picocli.CommandLine.Parameters;
 /** Enrols and revokes the keys of clients and administrators. */
 @Command(
         name = "client",
-        description = "Add, revoke and list the keys of clients and administrators, in a running cluster.",
+        description = "Add, restrict, revoke and list the keys of clients and administrators, in a running cluster.",
         footer = {
             "",
             "Examples:",
             "  concordat client add --name shop && concordat counter add hits --cluster clients/shop",
             "  concordat client add --name ops --role admin --out /media/stick/ops",
+            "  concordat client grant shop --write counter/shop/ --read limiter/",
             "  concordat client revoke shop"
         })
 public final class ClientCommands {
@@ -46,7 +50,8 @@ public final class ClientCommands {
     @Command(
             name = "add",
             description = "Draw a key and enrol it. Writes a directory with the client file (client.toml or"
-                    + " admin.toml), cluster.toml and epochs: all that a client needs.")
+                    + " admin.toml), cluster.toml and epochs: all that a client needs. With --read or --write"
+                    + " the key has only those rights.")
     void add(
             @Option(
                             names = "--name",
@@ -67,6 +72,7 @@ public final class ClientCommands {
                                     + " administrator that is added with a secret needs it.")
                     @Nullable
                     Path out,
+            @Mixin RightOptions rights,
             @Mixin ChangeOptions options)
             throws IOException {
         ClientFile identity = new ClientFile(Ed25519Key.generate(new SecureRandom()), role == Role.admin);
@@ -75,6 +81,10 @@ public final class ClientCommands {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}")) {
             throw CommandFailed.usage(
                     "'" + name + "' cannot be the name of a client", "up to 63 letters, digits, . _ - @");
+        }
+        if (rights.given() && role == Role.admin) {
+            throw CommandFailed.usage(
+                    "an administrator cannot be restricted", "--role client, or no --read and --write");
         }
         Path directory = out != null ? out : unused(options.directory().resolve("clients"), name, key);
         if (role == Role.admin && PeerDirectory.holds(directory)) {
@@ -86,9 +96,9 @@ public final class ClientCommands {
         if (!ClientEnrolment.wasInterrupted(directory)) {
             ClusterInit.requireNew(directory);
         }
-        ClientEnrolment enrolment = new ClientEnrolment(name, identity, directory);
-        Path file = enrolment.file();
-        ClientEnrolment.Done done = options.apply(enrolment::run);
+        ClientEnrolment.Done done = options.apply(
+                admin -> new ClientEnrolment(name, identity, directory, rights.in(firstGroup(admin))).run(admin));
+        Path file = directory.resolve(role == Role.admin ? ClientFile.ADMIN : ClientFile.NAME);
         Map<String, Object> result =
                 Json.object("name", name, "role", role.name(), "key", done.key().toHex());
         result.put("file", file.toAbsolutePath().normalize().toString());
@@ -105,16 +115,70 @@ public final class ClientCommands {
     }
 
     @Command(
+            name = "grant",
+            description = "Give a key rights. From its first right on, it can do nothing else. A right replaces one for"
+                    + " the same prefix, so --read takes writing away.")
+    void grant(
+            @Parameters(paramLabel = "NAME|KEY") String client,
+            @Mixin RightOptions rights,
+            @Option(names = "--all", description = "Lift the restriction: the key may read and write everything.")
+                    boolean all,
+            @Mixin ChangeOptions options) {
+        if (rights.given() == all) {
+            throw CommandFailed.usage(
+                    all ? "--all cannot be combined with single rights" : "no right is named",
+                    "--read PREFIX or --write PREFIX, or else --all");
+        }
+        changeRights(
+                client,
+                options,
+                admin -> all ? admin.liftRestriction(client) : admin.grant(client, rights.in(firstGroup(admin))));
+    }
+
+    @Command(
+            name = "withdraw",
+            description =
+                    "Take rights from a key, by the prefixes that were granted. Without rights it can do nothing.")
+    void withdraw(
+            @Parameters(index = "0", paramLabel = "NAME|KEY") String client,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "PREFIX") List<String> prefixes,
+            @Option(names = "--group", paramLabel = "NAME", description = "As it was granted (default main).") @Nullable
+                    String group,
+            @Mixin ChangeOptions options) {
+        List<String> plain = prefixes.stream().map(RightOptions::prefix).toList();
+        changeRights(
+                client, options, admin -> admin.withdraw(client, group != null ? group : firstGroup(admin), plain));
+    }
+
+    /** It is called main, unless a program has named it. */
+    private static String firstGroup(ConcordatAdmin admin) {
+        return admin.first().groups().get(0).name();
+    }
+
+    private static void changeRights(
+            String client, ChangeOptions options, Function<ConcordatAdmin, Configuration> change) {
+        Configuration now = options.apply(change);
+        String rights = now.clients().stream()
+                .filter(each -> isCalled(each, client))
+                .findFirst()
+                .map(each -> RightOptions.shown(now.rights(each.key())))
+                .orElse("none");
+        options.output.line(
+                Json.object("client", client, "rights", rights, "epoch", now.epoch()),
+                "the rights of " + client + " are now: " + rights);
+    }
+
+    private static boolean isCalled(EnrolledClient client, String nameOrKey) {
+        return client.name().equals(nameOrKey) || client.key().toHex().equalsIgnoreCase(nameOrKey);
+    }
+
+    @Command(
             name = "revoke",
             description = "All nodes refuse the key from now on. Its sessions expire as usual; `concordat session end"
                     + " KEY` frees its locks at once.")
     void revoke(@Parameters(paramLabel = "NAME|KEY") String client, @Mixin ChangeOptions options) {
         long epoch = options.apply(admin -> {
-            options.key()
-                    .beforeRevoking(
-                            admin.configuration(),
-                            each -> each.name().equals(client)
-                                    || each.key().toHex().equalsIgnoreCase(client));
+            options.key().beforeRevoking(admin.configuration(), each -> isCalled(each, client));
             return admin.revokeClient(client).epoch();
         });
         options.output.line(Json.object("client", client, "revoked", true, "epoch", epoch), "revoked " + client);
@@ -126,13 +190,22 @@ public final class ClientCommands {
             Configuration now = ClientOptions.awaitRead(
                     ClusterChanges.through(connection.client()).configuration(target.timeout()), target.timeout());
             Map<Bytes, String> files = new KeyFiles(target.directory()).paths();
+            // Scripts count the columns of the text, so it gets one more only when rights are in use.
+            boolean withRights = output.json()
+                    || now.clients().stream()
+                            .anyMatch(client -> now.rights(client.key()).isPresent());
             output.list(now.clients().stream()
                     .sorted(Comparator.comparing(EnrolledClient::name))
-                    .map(client -> Json.object(
-                            "name", client.name(),
-                            "role", client.admin() ? "admin" : "client",
-                            "key", client.key().toHex(),
-                            "file", files.getOrDefault(client.key(), "")))
+                    .map(client -> {
+                        Map<String, Object> row =
+                                Json.object("name", client.name(), "role", client.admin() ? "admin" : "client");
+                        if (withRights) {
+                            row.put("rights", RightOptions.shown(now.rights(client.key())));
+                        }
+                        row.put("key", client.key().toHex());
+                        row.put("file", files.getOrDefault(client.key(), ""));
+                        return row;
+                    })
                     .toList());
         }
     }

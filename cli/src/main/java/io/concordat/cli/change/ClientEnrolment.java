@@ -3,6 +3,7 @@ package io.concordat.cli.change;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.Right;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClientException;
@@ -26,8 +27,9 @@ import java.util.Map;
  * revoked. An attempt that was interrupted is continued with the same key.
  *
  * @param drawn the identity, unless an earlier attempt has left one
+ * @param rights empty for a key without restriction
  */
-record ClientEnrolment(String name, ClientFile drawn, Path directory) {
+record ClientEnrolment(String name, ClientFile drawn, Path directory, List<Right> rights) {
     /** Holds the cluster, the name and the epoch of an attempt, until its key is known to be enrolled. */
     private static final String BEGUN = "enrolling";
 
@@ -101,7 +103,8 @@ record ClientEnrolment(String name, ClientFile drawn, Path directory) {
 
     private long enrol(ConcordatAdmin admin, Bytes key, boolean resumed) throws IOException {
         try {
-            return admin.addClient(new EnrolledClient(name, key, drawn.admin())).epoch();
+            EnrolledClient client = new EnrolledClient(name, key, drawn.admin());
+            return (rights.isEmpty() ? admin.addClient(client) : admin.addClient(client, rights)).epoch();
         } catch (ClientException e) {
             if (e.code() == ErrorCode.TIMEOUT) {
                 throw CommandFailed.of(e)

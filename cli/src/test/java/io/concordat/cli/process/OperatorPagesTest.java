@@ -80,7 +80,7 @@ class OperatorPagesTest {
 
     @Test
     @Order(2)
-    void keysAreRotated() throws Exception {
+    void keysAreRotatedAndRestricted() throws Exception {
         String nodeKey = Files.readString(home.resolve("node-1/node.key"));
         Path oldAdmin = Files.createDirectory(home.resolve("old-admin"));
         for (String file : List.of("admin.toml", "cluster.toml")) {
@@ -93,6 +93,18 @@ class OperatorPagesTest {
         program("counter add orders --cluster clients/shop").exits(8);
         program("upgrade --cluster " + oldAdmin).exits(8);
         json("client revoke shop-2");
+
+        follow("docs/operate/rights.md");
+        json("client grant billing --read counter/billing/*");
+        assertThat(json("counter get billing/invoices --cluster clients/billing")
+                        .object())
+                .containsEntry("value", 1L);
+        program("counter add billing/invoices --cluster clients/billing").exits(8);
+        program("counter ls --cluster clients/billing").exits(8);
+        assertThat(json("client ls").objects())
+                .extracting(row -> row.get("rights"))
+                .containsOnly("all", "read:main:counter/billing/");
+        json("client revoke billing");
     }
 
     @Test

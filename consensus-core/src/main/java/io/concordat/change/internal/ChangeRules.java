@@ -50,6 +50,7 @@ public final class ChangeRules {
         }
         String reason = ofProtocol(present.roster(), next);
         reason = reason == null ? ofMembers(present, next) : reason;
+        reason = reason == null ? ClientRights.violation(present, next) : reason;
         return reason == null ? ofGroups(present, next) : reason;
     }
 

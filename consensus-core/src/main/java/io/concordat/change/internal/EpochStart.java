@@ -19,6 +19,7 @@ import java.util.TreeMap;
  *     bound of its own
  * @param firstIndex the entry that holds the epoch's configuration
  * @param firstLeader the member that should lead first after a handover; 0 for none
+ * @param rights of the client keys that are restricted
  */
 public record EpochStart(
         int revision,
@@ -26,10 +27,12 @@ public record EpochStart(
         SortedMap<Integer, Long> stateBytes,
         long pendingOfNode,
         long firstIndex,
-        int firstLeader) {
+        int firstLeader,
+        RightsTable rights) {
 
     /** Of a group that is hosted without a {@link Configuration}. */
-    public static final EpochStart PLAIN = new EpochStart(Revisions.OLDEST, 0, new TreeMap<>(), 0, 1, 0);
+    public static final EpochStart PLAIN =
+            new EpochStart(Revisions.OLDEST, 0, new TreeMap<>(), 0, 1, 0, RightsTable.NONE);
 
     public EpochStart {
         stateBytes = Collections.unmodifiableSortedMap(new TreeMap<>(stateBytes));
@@ -45,19 +48,26 @@ public record EpochStart(
                 byNumber.put(group.id(), own);
             }
         }
-        return new EpochStart(configuration.revision(), RestoreFloor.of(configuration.settings()), byNumber, 0, 1, 0);
+        return new EpochStart(
+                configuration.revision(),
+                RestoreFloor.of(configuration.settings()),
+                byNumber,
+                0,
+                1,
+                0,
+                ClientRights.table(configuration));
     }
 
     public EpochStart withRevision(int other) {
-        return new EpochStart(other, restoreFloor, stateBytes, pendingOfNode, firstIndex, firstLeader);
+        return new EpochStart(other, restoreFloor, stateBytes, pendingOfNode, firstIndex, firstLeader, rights);
     }
 
     public EpochStart withPendingOfNode(long bytes) {
-        return new EpochStart(revision, restoreFloor, stateBytes, bytes, firstIndex, firstLeader);
+        return new EpochStart(revision, restoreFloor, stateBytes, bytes, firstIndex, firstLeader, rights);
     }
 
     public EpochStart beginningAt(long index, int leader) {
-        return new EpochStart(revision, restoreFloor, stateBytes, pendingOfNode, index, leader);
+        return new EpochStart(revision, restoreFloor, stateBytes, pendingOfNode, index, leader, rights);
     }
 
     /** The bounds of the state of {@code group}. */

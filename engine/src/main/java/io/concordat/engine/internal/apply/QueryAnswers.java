@@ -83,6 +83,11 @@ final class QueryAnswers {
                     noAnswer(query, ErrorCode.NOT_LEADER, "the state of this member differs from that of a quorum"));
             return;
         }
+        String forbidden = machine.refusalOfQuery(query.from().clientKey(), query.query());
+        if (forbidden != null) {
+            query.answer(noAnswer(query, ErrorCode.WRONG_IDENTITY, forbidden));
+            return;
+        }
         if (slowQueries.isRepeated(query)) {
             query.answer(noAnswer(query, ErrorCode.REPLY_DROPPED, "this query was answered before"));
             return;

@@ -59,6 +59,10 @@ public final class EnrolledKeys {
                 && (bundle.isChange() || bundle.endsNothing());
     }
 
+    public boolean isClient(Bytes key) {
+        return clients.contains(key) || admins.contains(key);
+    }
+
     /** The key of a join token neither reads nor writes. */
     public boolean isToken(Bytes key) {
         Invitation invitation = invited.get(key);

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.diagnosis;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.Expiry;
@@ -152,6 +153,21 @@ public final class DiagnosedMachine implements StateMachine {
     @Override
     public boolean keyedOnly(Bytes command) {
         return reported("keyedOnly", command, () -> machine.keyedOnly(command));
+    }
+
+    @Override
+    public Access accessOfCommand(Bytes command) {
+        return reported("accessOfCommand", command, () -> machine.accessOfCommand(command));
+    }
+
+    @Override
+    public Access accessOfQuery(Bytes query) {
+        return reported("accessOfQuery", query, () -> machine.accessOfQuery(query));
+    }
+
+    @Override
+    public Access accessOfEvent(Bytes event) {
+        return reported("accessOfEvent", event, () -> machine.accessOfEvent(event));
     }
 
     @Override

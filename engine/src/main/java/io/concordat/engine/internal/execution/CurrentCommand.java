@@ -1,11 +1,13 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.Access;
 import io.concordat.api.Changes.Change;
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * What the state machine sees of the command that is executed; one object per group, reused for every command.
@@ -14,6 +16,7 @@ import java.util.Objects;
 final class CurrentCommand implements Command {
     private final MachineCalls calls;
     private final int revision;
+    private final GroupRights rights;
     private Sessions sessions;
     private long clusterNanos;
     private long index;
@@ -28,7 +31,8 @@ final class CurrentCommand implements Command {
 
     private record Emitted(Bytes session, Bytes event) {}
 
-    CurrentCommand(Sessions sessions, MachineCalls calls, int revision) {
+    CurrentCommand(Sessions sessions, MachineCalls calls, int revision, GroupRights rights) {
+        this.rights = rights;
         this.revision = revision;
         this.sessions = sessions;
         this.calls = calls;
@@ -133,6 +137,20 @@ final class CurrentCommand implements Command {
 
     void dropAfter(int events) {
         emitted.subList(events, emitted.size()).clear();
+    }
+
+    GroupRights rights() {
+        return rights;
+    }
+
+    /** Drops the events that the keys of their sessions may not read. */
+    void dropForbidden(Function<Bytes, Access> accessOfEvent) {
+        if (rights.restrictsAnyone()) {
+            emitted.removeIf(each -> {
+                Session to = sessions.find(each.session());
+                return to != null && rights.refusal(to.clientKey(), () -> accessOfEvent.apply(each.event())) != null;
+            });
+        }
     }
 
     /** The call has succeeded. */

@@ -101,7 +101,8 @@ public final class GroupMachine {
         this.facts = GroupFacts.read(state);
         Bytes configuration = state.get(GroupFacts.CONFIGURATION_KEY);
         this.membership = configuration == null ? null : Membership.decode(configuration);
-        this.execution = new CurrentCommand(sessions, machines.calls(), epoch.revision());
+        this.execution = new CurrentCommand(
+                sessions, machines.calls(), epoch.revision(), new GroupRights(epoch.rights(), context.group()));
         execution.batch(facts.index(), facts.effectiveNanos());
         EpochEnd marked = EpochEnd.read(state);
         this.end = marked != null && marked.ends(context) ? marked : null;
@@ -363,6 +364,10 @@ public final class GroupMachine {
         if (!bundles.ours(bundle)) {
             return BundleResult.failed(bundle, ErrorCode.WRONG_CLUSTER, "signed for another cluster or group");
         }
+        String forbidden = refusalOfQuery(bundle.clientKey(), bundle.payload());
+        if (forbidden != null) {
+            return BundleResult.failed(bundle, ErrorCode.WRONG_IDENTITY, forbidden);
+        }
         try {
             return BundleResult.of(bundle, 0, query(bundle.payload()));
         } catch (CancellationException e) {
@@ -444,6 +449,11 @@ public final class GroupMachine {
     /** As {@link StateMachine#isFast}. */
     public boolean isFast(Bytes query) {
         return user.isFast(query);
+    }
+
+    /** Why the key {@code client} may not ask {@code query} in this epoch; null if it may. */
+    public @Nullable String refusalOfQuery(Bytes client, Bytes query) {
+        return user.refusalOfQuery(client, query);
     }
 
     /**

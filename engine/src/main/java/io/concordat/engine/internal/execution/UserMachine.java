@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.Access;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -233,6 +235,11 @@ public final class UserMachine {
     /** Throws {@link CommandRefused} when the machine has failed. */
     Bytes command(Session session, Bytes command, long number) {
         Bytes client = session.clientKey();
+        String forbidden = moment.rights()
+                .refusal(client, () -> access("accessOfCommand", () -> machine.accessOfCommand(command)));
+        if (forbidden != null) {
+            throw new CommandRefused(ErrorCode.WRONG_IDENTITY, forbidden);
+        }
         if (quota.nearlyFull(client) && onlyAdds(command)) {
             throw full();
         }
@@ -252,7 +259,7 @@ public final class UserMachine {
             }
             quota.charge(client, growth);
             changes.add(command, reply);
-            moment.deliver(changes);
+            deliver();
             return reply;
         } catch (MachineFailure e) {
             failed("command " + number + " of session " + session.id().toHex(), e);
@@ -260,6 +267,38 @@ public final class UserMachine {
                     ErrorCode.FAILED,
                     "the state machine failed; the nodes' logs name the cause at index " + moment.index());
         }
+    }
+
+    private void deliver() {
+        moment.dropForbidden(event -> access("accessOfEvent", () -> machine.accessOfEvent(event)));
+        moment.deliver(changes);
+    }
+
+    /** The answer decides a result, so an error that may be this replica's alone stops it. */
+    private Access access(String method, Callable<Access> call) {
+        try {
+            return calls.reading(method, call);
+        } catch (MachineFailure e) {
+            e.rethrowIfLocal();
+            return accessAfter(e);
+        }
+    }
+
+    private Access accessAfter(MachineFailure failure) {
+        calls.report(failure, moment.index(), "The key needs the right to write the whole group.");
+        return Access.WRITE_ALL;
+    }
+
+    /** Why {@code client} may not ask {@code query}; null if it may. */
+    @Nullable
+    String refusalOfQuery(Bytes client, Bytes query) {
+        return moment.rights().refusal(client, () -> {
+            try {
+                return calls.reading("accessOfQuery", () -> machine.accessOfQuery(query));
+            } catch (MachineFailure e) {
+                return accessAfter(e);
+            }
+        });
     }
 
     private static CommandRefused full() {
@@ -324,7 +363,7 @@ public final class UserMachine {
             changes.addUnlisted();
         }
         quota.charge(Bytes.EMPTY, state.bytes() - before);
-        moment.deliver(changes);
+        deliver();
         return true;
     }
 

@@ -198,7 +198,7 @@ public final class Admission {
             return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "another key than this connection's");
         }
         boolean allowed = bundle.kind() != Bundle.Kind.END || client.admin() || keys.isInvitedTo(bundle);
-        if (!allowed || (context.setup().signing() && !keys.maySend(bundle))) {
+        if (!allowed || (provesKeys() && !keys.maySend(bundle))) {
             return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is not enrolled for this");
         }
         if (bundle.payload().length() > limits.bundleBytes() || bundle.count() > limits.bundleCommands()) {
@@ -206,6 +206,14 @@ public final class Admission {
                     ErrorCode.MALFORMED, "the bundle exceeds limits.bundle-bytes or limits.bundle-commands");
         }
         return null;
+    }
+
+    /**
+     * A connection outlives an epoch, and an epoch has no rights for a key that it does not enrol. So each request is
+     * checked: otherwise a restricted key would be unrestricted just before its enrolment and after its revocation.
+     */
+    private boolean provesKeys() {
+        return context.setup().signing() || context.setup().facts().tls();
     }
 
     /** In the verification lane. A bundle whose client no longer waits is refused in its turn without a check. */
@@ -247,6 +255,10 @@ public final class Admission {
         }
         if (keys.isToken(client.clientKey())) {
             refuse(client, header, new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is only for joining"));
+            return;
+        }
+        if (provesKeys() && !keys.isClient(client.clientKey())) {
+            refuse(client, header, new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is not enrolled"));
             return;
         }
         Bytes query = frame.joinedPayload();

@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
@@ -84,7 +85,7 @@ public final class SuccessorCluster {
         Configuration origin = Configuration.first(
                         highest, clients(wanted, Bytes.wrap(id), secret), groups, Settings.of(agreed), Revisions.NEWEST)
                 .withRoster(roster);
-        this.next = RestoreFloor.keptIn(origin.next(), floor);
+        this.next = RestoreFloor.keptIn(ClientRights.carried(wanted, origin.next()), floor);
         if (next.encode().length() > Configuration.MAX_BYTES) {
             throw ConfigRefused.usage("there is no room for the keys of further clients", "fewer nodes");
         }

@@ -1,5 +1,6 @@
 package io.concordat.services.counter.state;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
@@ -73,6 +74,30 @@ public final class Counters implements StateMachine {
     @Override
     public boolean keyedOnly(Bytes command) {
         return true;
+    }
+
+    @Override
+    public Access accessOfCommand(Bytes command) {
+        try {
+            return Access.write(
+                    ExpiringAdd.is(command)
+                            ? ExpiringAdd.decode(command, nameBytes).name()
+                            : CounterMessages.decode(command, nameBytes).name());
+        } catch (MalformedException e) {
+            return Access.WRITE_ALL;
+        }
+    }
+
+    @Override
+    public Access accessOfQuery(Bytes query) {
+        try {
+            return Access.read(
+                    CounterMessages.isList(query)
+                            ? CounterMessages.decodeList(query, nameBytes).prefix()
+                            : CounterMessages.decodeGet(query, nameBytes));
+        } catch (MalformedException e) {
+            return Access.READ_ALL;
+        }
     }
 
     @Override

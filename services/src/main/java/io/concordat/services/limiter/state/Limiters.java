@@ -1,5 +1,6 @@
 package io.concordat.services.limiter.state;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
@@ -82,6 +83,16 @@ public final class Limiters implements StateMachine {
     public Bytes query(Query query) {
         return answer(query.bytes(), query.clusterNanos(), null, LimiterRules.PRESENT)
                 .encode();
+    }
+
+    @Override
+    public Access accessOfCommand(Bytes command) {
+        return LimiterAccess.of(command, nameBytes);
+    }
+
+    @Override
+    public Access accessOfQuery(Bytes query) {
+        return LimiterAccess.of(query, nameBytes);
     }
 
     /** When the state is full, a new limit is refused without a rollback, which would open all services again. */

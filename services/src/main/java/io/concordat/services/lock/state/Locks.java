@@ -1,5 +1,6 @@
 package io.concordat.services.lock.state;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
@@ -82,6 +83,39 @@ public final class Locks implements StateMachine {
         } catch (MalformedException e) {
             return false;
         }
+    }
+
+    /** A key may always give up what it holds or waits for: others would wait for it after its right has ended. */
+    @Override
+    public Access accessOfCommand(Bytes command) {
+        LockCommand decoded;
+        try {
+            decoded = LockMessages.decode(command, limits);
+        } catch (MalformedException e) {
+            return Access.WRITE_ALL;
+        }
+        if (decoded instanceof LockCommand.Acquire acquire) {
+            return Access.write(acquire.name());
+        }
+        return decoded instanceof LockCommand.Renew renew ? Access.write(renew.name()) : Access.NONE;
+    }
+
+    /** The lists have no prefix. */
+    @Override
+    public Access accessOfQuery(Bytes query) {
+        try {
+            return LockMessages.decodeQuery(query, limits.nameBytes()) instanceof LockQuery.Info info
+                    ? Access.read(info.name())
+                    : Access.READ_ALL;
+        } catch (MalformedException e) {
+            return Access.READ_ALL;
+        }
+    }
+
+    /** Events tell a session of its own holds. It must learn of a loss, whatever its rights are. */
+    @Override
+    public Access accessOfEvent(Bytes event) {
+        return Access.NONE;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.concordat.simulation.internal.clients;
 
+import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client whose keys the administrator enrols and revokes. It continues with a revoked key, over connections that stay
- * open, so the replicas themselves must refuse it. Its answers are ignored.
+ * open, so the replicas themselves must refuse it. Once its key is restricted, it also tries to read.
  */
 public final class GuestClient {
     public static final String NAME = "guest";
@@ -30,6 +32,10 @@ public final class GuestClient {
     private final RandomSource random;
     private @Nullable Incarnation incarnation;
     private @Nullable ClientSession session;
+    private @Nullable Bytes own;
+    /** The last one that restricts that key. Without the key, a later one lets it do no more. */
+    private @Nullable Configuration restricted;
+
     private long commands;
     private boolean stopped;
 
@@ -47,6 +53,9 @@ public final class GuestClient {
     }
 
     private void follow(Configuration configuration) {
+        if (own != null && configuration.rights(own).isPresent()) {
+            restricted = configuration;
+        }
         Signer key = key(cluster, configuration.epoch());
         if (stopped || !configuration.membership().clientKeys().contains(key.publicKey())) {
             return;
@@ -55,12 +64,14 @@ public final class GuestClient {
         Incarnation next = new Incarnation(machine, (int) configuration.epoch(), NAME);
         incarnation = next;
         session = null;
-        tick(next, cluster.newClient(next, key, SimulatedCluster.GROUP, random));
+        own = key.publicKey();
+        tick(next, cluster.newClient(next, key, SimulatedCluster.GROUP, random), key.publicKey());
     }
 
-    private void tick(Incarnation of, ClusterClient client) {
+    private void tick(Incarnation of, ClusterClient client, Bytes key) {
         cluster.time.after(random.between(5, 200) * MILLI, of, Activity.WORKLOAD, () -> {
-            tick(of, client);
+            tick(of, client, key);
+            readIfRestricted(of, client, key);
             ClientSession open = session;
             CompletableFuture<?> unused;
             if (open != null && open.usable()) {
@@ -75,6 +86,23 @@ public final class GuestClient {
                 unused = client.openSession(TIMEOUT, TIMEOUT).thenAccept(opened -> session = opened);
             }
         });
+    }
+
+    private void readIfRestricted(Incarnation of, ClusterClient client, Bytes key) {
+        Configuration now = restricted;
+        if (now != null && now.rights(key).isPresent()) {
+            Bytes query = cluster.plan.workload.query().next(random);
+            CompletableFuture<?> unused = client.query(query, TIMEOUT).thenAccept(outcome -> {
+                if (outcome instanceof Outcome.Reply) {
+                    // In an event of its own, because a future would swallow the violation.
+                    cluster.time.after(
+                            0,
+                            of,
+                            Activity.WORKLOAD,
+                            () -> cluster.decisions.answered(now, SimulatedCluster.GROUP, key));
+                }
+            });
+        }
     }
 
     public void stop() {

@@ -4,8 +4,10 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.Right;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.RightsTable;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership.Quorum;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -79,15 +81,35 @@ final class NextConfigurations {
                 .withSetting("raft.max-clock-drift", Long.toString(SeededSettings.MAX_DRIFT_PPM));
     }
 
-    /** The guest loses its key, gets a new one, or both. */
+    /** The guest loses its right to write, or it loses its key, gets a new one, or both. */
     private Configuration client(Configuration present) {
         List<EnrolledClient> clients = new ArrayList<>(present.clients());
+        for (EnrolledClient client : clients) {
+            // A right is never given back: the invariants would miss the numbers of the refused commands.
+            if (client.name().equals(GuestClient.NAME)
+                    && present.rights(client.key()).isEmpty()
+                    && present.revision() >= RightsTable.REVISION
+                    && random.chance(0.5)) {
+                return present.withRights(client.key(), withoutWriting(present));
+            }
+        }
         boolean revoked = clients.removeIf(client -> client.name().equals(GuestClient.NAME));
         if (!revoked || random.chance(0.5)) {
             clients.add(new EnrolledClient(
                     GuestClient.NAME, GuestClient.key(cluster, present.epoch()).publicKey(), false));
         }
         return present.withClients(clients);
+    }
+
+    private List<Right> withoutWriting(Configuration present) {
+        String own = Configurations.name(SimulatedCluster.GROUP);
+        return any(List.of(
+                List.of(Right.read(own, "")),
+                List.of(Right.write(Right.EVERY_GROUP, "other")),
+                present.groups().stream()
+                        .filter(group -> !group.name().equals(own))
+                        .map(group -> Right.write(group.name(), ""))
+                        .toList()));
     }
 
     private Configuration learner(Configuration present) {

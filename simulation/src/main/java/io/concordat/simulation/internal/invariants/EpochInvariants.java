@@ -7,6 +7,8 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
+import io.concordat.change.GroupDefinition;
+import io.concordat.change.Right;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
@@ -261,6 +263,33 @@ public final class EpochInvariants {
                 enrols(configuration(epoch), clientKey),
                 "revoked-keys-run-nothing",
                 () -> "node " + node + " executes at " + index + " a command of a key that epoch " + epoch + " lacks");
+        checks.require(
+                mayUseAll(configuration(epoch), clientKey, group, true),
+                "rights-are-kept",
+                () -> "node " + node + " executes at " + index + " a command of a key that may not write in epoch "
+                        + epoch);
+    }
+
+    /** A query has got an answer. It was sent when {@code inForce} was, and no later epoch gives a right back. */
+    public void answered(Configuration inForce, int group, Bytes clientKey) {
+        checks.require(
+                mayUseAll(inForce, clientKey, group, false),
+                "rights-are-kept",
+                () -> "a query is answered for a key that may not read since epoch " + inForce.epoch());
+    }
+
+    /** The simulator's machine tells no names, so each request needs a right to the whole group. */
+    private static boolean mayUseAll(Configuration configuration, Bytes key, int group, boolean writing) {
+        List<String> names = List.of(
+                Right.EVERY_GROUP,
+                configuration.group(group).map(GroupDefinition::name).orElse(""));
+        return configuration
+                .rights(key)
+                .map(rights -> rights.stream()
+                        .anyMatch(right -> names.contains(right.group())
+                                && right.prefix().isEmpty()
+                                && (right.writes() || !writing)))
+                .orElse(true);
     }
 
     /** The time of void entries runs no timer and ends no session. */
