@@ -20,4 +20,6 @@ SEED=${SEED:-1}
 step result java -cp "$ETCD_TEST_CLASSPATH" io.concordat.etcd.CompareWithEtcd "$PORT" "${OURS##*:}" "$SEED" "$(scaled 10000 500)" || exit 1
 RESULT=$(tail -n 1 "$STATE/result")
 expect "no difference with seed $SEED" test "$(json differences <<< "$RESULT")" = 0
+step users java -cp "$ETCD_TEST_CLASSPATH" io.concordat.etcd.CompareUsersWithEtcd "$PORT" "${OURS##*:}" "$SEED" "$(scaled 3000 300)" || exit 1
+expect "no difference in users and roles with seed $SEED" test "$(tail -n 1 "$STATE/users" | json differences)" = 0
 finish "$(jq -c --arg etcd "$(curl -s "$THEIRS/version" | json etcdserver)" '.etcd = $etcd' <<< "$RESULT")"

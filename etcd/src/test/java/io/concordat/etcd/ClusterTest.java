@@ -266,6 +266,22 @@ class ClusterTest {
                     .isTrue();
             assertThat(client.status().getRaftTerm()).isGreaterThan(term);
         }
+        aTokenOfOneNodeIsValidAtTheOthersAtOnce();
+    }
+
+    private void aTokenOfOneNodeIsValidAtTheOthersAtOnce() {
+        nodes.keySet().forEach(this::awaitServing);
+        try (UserClient first = new UserClient(port(1));
+                UserClient second = new UserClient(port(2));
+                UserClient third = new UserClient(port(3))) {
+            UsersTest.enable(first);
+            second.token = first.token;
+            third.token = first.token;
+            UsersTest.ok(second, "Put", "key: 'k'");
+            UsersTest.ok(third, "Range", "key: 'k' serializable: true");
+            third.token = null;
+            assertThat(third.ask("Put", "key: 'k'")).endsWith("user name is empty");
+        }
     }
 
     /** Services cannot be removed again, and a node does not start without its port. */

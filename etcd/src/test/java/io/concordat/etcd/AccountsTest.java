@@ -1,0 +1,269 @@
+package io.concordat.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.api.Command;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.Protobuf;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.etcd.internal.auth.Tokens;
+import io.concordat.etcd.internal.state.Accounts;
+import io.concordat.etcd.internal.state.EtcdError;
+import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
+import io.concordat.etcd.internal.wire.Store.StoreReply;
+import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;
+import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the store itself checks of users and roles, and the tokens that rest on its secret. */
+class AccountsTest {
+    private static final String DENIED = "PERMISSION_DENIED";
+
+    private final MerkleState state = new MerkleState();
+    private EtcdStore store;
+    private StoreView view;
+    private long index;
+    private int revision = Accounts.ENGINE_REVISION;
+
+    private record Sent(Bytes bytes, long index, int revision) implements Command {
+        @Override
+        public Bytes session() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public long number() {
+            return index;
+        }
+
+        @Override
+        public long clusterNanos() {
+            return 0;
+        }
+
+        @Override
+        public void emit(Bytes session, Bytes event) {}
+    }
+
+    @BeforeEach
+    void open() {
+        store = new EtcdStore().publishTo(next -> view = next);
+        store.open(state);
+        store.settled(index, 0);
+    }
+
+    private String run(StoreCommand.Builder command) {
+        try {
+            Bytes reply = store.apply(new Sent(Protobuf.encode(command), index, revision));
+            store.settled(++index, 0);
+            int error = Protobuf.decode(StoreReply.parser(), reply).getError();
+            return error == 0 ? "ok" : EtcdError.of(error).name();
+        } catch (MalformedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private String run(String sender, StoreCommand.Builder command) {
+        return run(command.setSender(view.accounts().vouchFor(Texts.parse(Sender.getDefaultInstance(), sender))));
+    }
+
+    private String as(String user, String command) {
+        return run("user: '" + user + "'", Texts.parse(StoreCommand.getDefaultInstance(), command).toBuilder());
+    }
+
+    private StoreCommand.Builder command(String change) {
+        String secret = " secret: '" + "x".repeat(26) + (100_000 + index) + "'";
+        return StoreCommand.newBuilder()
+                .setAccountChange(Texts.parse(AccountChange.getDefaultInstance(), change + secret)
+                        .toByteString());
+    }
+
+    private String change(String change) {
+        return run("user: 'root'", command(change));
+    }
+
+    private void changes(String... all) {
+        List.of(all).forEach(each -> assertThat(change(each)).as(each).isEqualTo("ok"));
+    }
+
+    private static String grant(String role, String type, String range) {
+        return "grant_permission { name: '" + role + "' perm { permType: " + type + " " + range + " } }";
+    }
+
+    /** The user u may read r, write w, and do both with b. */
+    private void enable() {
+        changes(
+                "add_user { name: 'root' }",
+                "grant_role { user: 'root' role: 'root' }",
+                "add_user { name: 'u' }",
+                "add_role: 'one'",
+                grant("one", "READ", "key: 'r'"),
+                grant("one", "WRITE", "key: 'w'"),
+                grant("one", "READWRITE", "key: 'b'"),
+                "grant_role { user: 'u' role: 'one' }",
+                "enabled: true");
+    }
+
+    @Test
+    void beforeTheFourthRevisionTheNewFieldsAreUnknown() {
+        revision = 3;
+        int before = state.fingerprint();
+        assertThat(change("add_role: 'one'")).isEqualTo("MALFORMED");
+        assertThat(state.fingerprint()).isEqualTo(before);
+        StoreCommand put = Texts.parse(
+                StoreCommand.getDefaultInstance(), "put { key: 'a' } sender: '\\377' account_change: '\\377'");
+        assertThat(run(put.toBuilder())).isEqualTo("ok");
+    }
+
+    @Test
+    void aTransactionNeedsTheRightsOfBothBranchesAtEveryDepth() {
+        enable();
+        String put = "success { request_put { key: 'b' } } ";
+        assertThat(as("u", "txn { compare { key: 'r' } " + put + "failure { request_delete_range { key: 'w' } } }"))
+                .isEqualTo("ok");
+        for (String forbidden : List.of(
+                "compare { key: 'w' }",
+                "failure { request_put { key: 'r' } }",
+                "failure { request_range { key: 'w' } }",
+                "success { request_put { key: 'w' prev_kv: true } }",
+                "success { request_delete_range { key: 'w' prev_kv: true } }",
+                "success { request_delete_range { key: 'r' } }",
+                "success { request_txn { failure { request_put { key: 'r' } } } }")) {
+            assertThat(as("u", "txn { " + put + forbidden + " }")).as(forbidden).isEqualTo(DENIED);
+        }
+        assertThat(view.revision()).isEqualTo(2);
+    }
+
+    @Test
+    void aLeaseIsUsedOnlyByThoseWhoMayWriteAllItsKeys() {
+        enable();
+        assertThat(List.of(
+                        as("u", "grant { ID: -1 TTL: 60 }"),
+                        as("u", "put { key: 'b' lease: -1 }"),
+                        as("u", "put { key: 'w' lease: -1 }"),
+                        as("u", "renew: -1"),
+                        as("root", "put { key: 'r' lease: -1 }")))
+                .containsOnly("ok");
+        assertThat(List.of(as("u", "renew: -1"), as("u", "revoke: -1"), as("u", "put { key: 'b' lease: -1 }")))
+                .containsOnly(DENIED);
+    }
+
+    @Test
+    void aRangeIsAllowedIfTheRolesTogetherCoverEachOfItsKeys() {
+        enable();
+        Random random = new Random(1);
+        for (int round = 0; round < 30; round++) {
+            BitSet covered = new BitSet();
+            String user = "u" + round;
+            changes("add_user { name: '" + user + "' }");
+            for (String role : List.of(user + "a", user + "b")) {
+                changes("add_role: '" + role + "'", "grant_role { user: '" + user + "' role: '" + role + "' }");
+                for (int i = 0; i < 3; i++) {
+                    int from = random.nextInt(8);
+                    int to = Math.min(8, from + 1 + random.nextInt(3));
+                    covered.set(from, to);
+                    changes(grant(role, "WRITE", range(from, to)));
+                }
+            }
+            for (int from = 0; from < 8; from++) {
+                for (int to = from + 1; to <= 8; to++) {
+                    assertThat(as(user, "txn { success { request_delete_range { " + range(from, to) + " } } }"))
+                            .as("%d to %d in %s", from, to, covered)
+                            .isEqualTo(covered.nextClearBit(from) >= to ? "ok" : DENIED);
+                }
+            }
+        }
+    }
+
+    /** 8 stands for no end. */
+    private static String range(int from, int to) {
+        return "key: '" + from + "' range_end: '" + (to == 8 ? "\\0" : to) + "'";
+    }
+
+    @Test
+    void aCommandOnItsWayLosesWhatWasRevokedBeforeItsExecution() {
+        enable();
+        StoreCommand put = Texts.parse(StoreCommand.getDefaultInstance(), "put { key: 'b' }");
+        String withToken = "user: 'u' stamp: " + view.accounts().user("u").getStamp();
+        assertThat(run(withToken, put.toBuilder())).isEqualTo("ok");
+        changes("set_password { name: 'u' hash: 'other' }");
+        assertThat(run(withToken, put.toBuilder())).isEqualTo("INVALID_TOKEN");
+        changes("delete_role: 'one'", "add_role: 'one'", grant("one", "WRITE", "key: 'b'"));
+        assertThat(as("u", "put { key: 'b' }")).isEqualTo(DENIED);
+        assertThat(run("user: 'u'", command("enabled: false"))).isEqualTo(DENIED);
+    }
+
+    @Test
+    void rootKeepsItsUserAndRoleWhileAuthenticationIsEnabled() {
+        assertThat(change("enabled: true")).isEqualTo("NO_ROOT_USER");
+        changes("add_user { name: 'root' }");
+        assertThat(change("enabled: true")).isEqualTo("NO_ROOT_ROLE");
+        changes("delete_user: 'root'");
+        enable();
+        assertThat(List.of(
+                        change("delete_user: 'root'"),
+                        change("delete_role: 'root'"),
+                        change("revoke_role { name: 'root' role: 'root' }")))
+                .containsOnly("INVALID_MANAGEMENT");
+    }
+
+    @Test
+    void rightsOutlastASnapshotAndARestoreAndCanBeChangedInAFullStore() {
+        enable();
+        Accounts before = view.accounts();
+        open();
+        store.restored(1_000);
+        assertThat(view.accounts()).isEqualTo(before);
+        assertThat(List.of(as("u", "put { key: 'w' }"), as("u", "put { key: 'r' }"), as("", "put { key: 'w' }")))
+                .containsExactly("ok", DENIED, "USER_EMPTY");
+        assertThat(as("", "rules { quota_bytes: 1 }")).isEqualTo("ok");
+        changes(grant("one", "WRITE", "key: 'r'"));
+        assertThat(change(grant("one", "READ", "key: '" + "k".repeat(300_000) + "'")))
+                .isEqualTo("ACCOUNTS_FULL");
+    }
+
+    @Test
+    void aTokenIsValidAtEveryNodeUntilFiveMinutesAfterItsLastUseThere() {
+        enable();
+        Accounts accounts = view.accounts();
+        AtomicLong millis = new AtomicLong();
+        Tokens here = new Tokens(Bytes.utf8("cluster"), millis::get);
+        Tokens there = new Tokens(Bytes.utf8("cluster"), millis::get);
+        String token = here.issue(accounts, accounts.user("u"));
+        assertInvalid(new Tokens(Bytes.utf8("restored"), millis::get), token);
+        for (int i = 0; i < 3; i++) {
+            millis.addAndGet(300_000);
+            assertThat(there.userOf(token, accounts).getName()).isEqualTo("u");
+        }
+        assertInvalid(here, token);
+        millis.addAndGet(300_001);
+        assertInvalid(there, token);
+    }
+
+    @Test
+    void aNewPasswordOfRootEndsWhatWasSignedWithTheOldSecret() {
+        enable();
+        Accounts old = view.accounts();
+        Tokens tokens = new Tokens(Bytes.EMPTY, () -> 0);
+        String token = tokens.issue(old, old.user("u"));
+        changes("enabled: true");
+        assertThat(tokens.userOf(token, view.accounts()).getName()).isEqualTo("u");
+        changes("set_password { name: 'root' hash: 'other' }");
+        assertInvalid(tokens, token);
+        Sender root = Sender.newBuilder().setUser("root").build();
+        assertThat(run(command("enabled: false").setSender(old.vouchFor(root)))).isEqualTo("OLD_ACCOUNTS");
+    }
+
+    private void assertInvalid(Tokens at, String token) {
+        assertThatThrownBy(() -> at.userOf(token, view.accounts())).hasMessage(EtcdError.INVALID_TOKEN.text());
+    }
+}
