@@ -335,7 +335,7 @@ public final class ClientSession {
         if (!commands && due == null) {
             return;
         }
-        Connection leader = router.toGroup();
+        GroupConnection leader = router.toGroup();
         if (leader == null) {
             return;
         }
@@ -387,7 +387,7 @@ public final class ClientSession {
         return context.now() + context.setup.timeouts().attempt();
     }
 
-    void answered(Connection from, Answer answer) {
+    void answered(GroupConnection from, Answer answer) {
         boolean receipts = use != Use.ON_DEMAND && context.setup.replies().everyMember();
         control.received(storedBytes(answer), receipts ? RECEIPT_NANOS : ACKNOWLEDGE_NANOS);
         try {
@@ -397,7 +397,7 @@ public final class ClientSession {
                 answered(from, reply);
             } else if (answer instanceof Answer.SessionEvents more
                     && !events.accept(more.first(), more.events())
-                    && from.node() != Connection.ALL_MEMBERS) {
+                    && from.node() != GroupConnection.ALL_MEMBERS) {
                 // Earlier events are missing. The node sends them again after the session reconnects.
                 from.drop(ErrorCode.CONNECTION_LOST.name(), "events are missing");
             }
@@ -425,7 +425,7 @@ public final class ClientSession {
         return bytes;
     }
 
-    private void answered(Connection from, Answer.Results results) throws MalformedException {
+    private void answered(GroupConnection from, Answer.Results results) throws MalformedException {
         if (results.failure().none()) {
             boolean newest = false;
             for (SentBundle sent : inFlight) {
@@ -457,7 +457,7 @@ public final class ClientSession {
                 ErrorCode code = results.failure().error();
                 // Under PBFT every member accepts bundles, so one bundle may be in the log twice. An answer from the
                 // second log entry says nothing about the first.
-                boolean once = from.node() != Connection.ALL_MEMBERS;
+                boolean once = from.node() != GroupConnection.ALL_MEMBERS;
                 if (results.failure().nothingHappened()
                         || (once && results.failure().isFinal())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
@@ -493,7 +493,7 @@ public final class ClientSession {
                 .reduce(sent.count(), Math::min);
     }
 
-    private void answered(Connection from, Answer.Control reply) {
+    private void answered(GroupConnection from, Answer.Control reply) {
         boolean opens = reply.kind() == Bundle.Kind.OPEN.ordinal();
         if (reply.failure().none()) {
             succeeded(from, control.asked(from));
@@ -518,7 +518,7 @@ public final class ClientSession {
                 return;
             }
             failed(from, reply.failure(), reply.failure().error());
-        } else if (from.node() != Connection.ALL_MEMBERS && reply.failure().error() == ErrorCode.NOT_LEADER) {
+        } else if (from.node() != GroupConnection.ALL_MEMBERS && reply.failure().error() == ErrorCode.NOT_LEADER) {
             unsubscribed(from, reply.failure());
         } else if (reply.failure().error() == ErrorCode.SESSION_UNKNOWN && control.isOpen && inFlight.isEmpty()) {
             // An administrator has ended the session. A bundle in flight gets an answer of its own, which says more.
@@ -527,7 +527,7 @@ public final class ClientSession {
     }
 
     /** The node no longer leads, so events come from another one. A KEEP_ALIVE registers this session there. */
-    private void unsubscribed(Connection from, Answer.Failure failure) {
+    private void unsubscribed(GroupConnection from, Answer.Failure failure) {
         router.finder.notLeader(from.node(), failure.leader(), context.now());
         if (awaitsEvents) {
             control.keepAliveNow();
@@ -535,16 +535,16 @@ public final class ClientSession {
     }
 
     /** {@code newest}: whether this answers the newest request. Late answers do not show who leads now. */
-    private void succeeded(Connection from, boolean newest) {
+    private void succeeded(GroupConnection from, boolean newest) {
         failures = 0;
         lastRefusal = null;
-        if (newest || from.node() == Connection.ALL_MEMBERS) {
+        if (newest || from.node() == GroupConnection.ALL_MEMBERS) {
             router.finder.leads(from.node());
         }
         flow.succeeded();
     }
 
-    private void failed(Connection from, Answer.Failure failure, ErrorCode code) {
+    private void failed(GroupConnection from, Answer.Failure failure, ErrorCode code) {
         failures++;
         if (failure.isFinal()) {
             end(new Outcome.Refused(code.name(), failure.text()));
@@ -558,7 +558,7 @@ public final class ClientSession {
         }
     }
 
-    void connectionLost(Connection connection) {
+    void connectionLost(GroupConnection connection) {
         goBack |= inFlight.removeIf(sent -> sent.connection() == connection);
         overdue.removeIf(sent -> sent.connection() == connection);
         // A member that has restarted holds no bundle.

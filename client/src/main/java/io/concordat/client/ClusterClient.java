@@ -565,7 +565,7 @@ public final class ClusterClient implements AutoCloseable {
         count(connection, answer);
     }
 
-    private void count(Connection connection, Answer answer) {
+    private void count(GroupConnection connection, Answer answer) {
         Routing routing = router.routing();
         if (answer instanceof Answer.OwnStatement) {
             accepted(connection, answer);
@@ -593,7 +593,7 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    private void accepted(Connection connection, Answer answer) {
+    private void accepted(GroupConnection connection, Answer answer) {
         Answer.Failure refusal = answer.refusal();
         if (!(answer instanceof Answer.OwnStatement) && (refusal == null || refusal.isBusy())) {
             served();

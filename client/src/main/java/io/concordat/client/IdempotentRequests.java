@@ -44,7 +44,7 @@ final class IdempotentRequests {
         Frame frame;
 
         @Nullable
-        Connection asked;
+        GroupConnection asked;
 
         long giveUpAt;
         long pausedUntil = Long.MIN_VALUE;
@@ -188,7 +188,7 @@ final class IdempotentRequests {
             orderedWait = true;
             return;
         }
-        Connection to = call.node == 0 ? router.toGroup() : connections.to(call.node);
+        GroupConnection to = call.node == 0 ? router.toGroup() : connections.to(call.node);
         if (to != null) {
             orderedInFlight += isOrdered(call) ? 1 : 0;
             call.asked = to;
@@ -200,7 +200,7 @@ final class IdempotentRequests {
         }
     }
 
-    void answered(Connection from, long id, Answer answer) {
+    void answered(GroupConnection from, long id, Answer answer) {
         Call call = calls.get(id);
         if (call == null || (call.node != 0 && call.node != from.node()) || !fits(answer, call.frame.kind())) {
             return;
@@ -239,7 +239,7 @@ final class IdempotentRequests {
     }
 
     /** Whether another node or a later attempt may succeed. If so, the retry is scheduled. */
-    private boolean retry(Call call, Connection from, Answer.Failure failure) {
+    private boolean retry(Call call, GroupConnection from, Answer.Failure failure) {
         ErrorCode code = failure.error();
         if (!code.retryable() && code != ErrorCode.STORAGE_FAILED) {
             return false;
@@ -273,7 +273,7 @@ final class IdempotentRequests {
         return true;
     }
 
-    void lost(int node, Connection connection, ErrorCode code, String message) {
+    void lost(int node, GroupConnection connection, ErrorCode code, String message) {
         for (Iterator<Call> all = calls.values().iterator(); all.hasNext(); ) {
             Call call = all.next();
             if (call.node == node) {
@@ -290,7 +290,7 @@ final class IdempotentRequests {
         List<Integer> unresponsive = new ArrayList<>();
         for (Iterator<Call> all = calls.values().iterator(); all.hasNext(); ) {
             Call call = all.next();
-            Connection asked = call.asked;
+            GroupConnection asked = call.asked;
             if (call.request.deadline <= now) {
                 all.remove();
                 timedOut(call);
@@ -310,7 +310,7 @@ final class IdempotentRequests {
     }
 
     private void timedOut(Call call) {
-        Connection asked = call.asked;
+        GroupConnection asked = call.asked;
         Answer.Failure busy = call.busy;
         ErrorCode code = ErrorCode.NO_QUORUM;
         String why = call.node == 0
@@ -326,7 +326,7 @@ final class IdempotentRequests {
             why = "the connection was refused";
         } else if (asked != null) {
             code = ErrorCode.TIMEOUT;
-            why = asked.node() == Connection.ALL_MEMBERS
+            why = asked.node() == GroupConnection.ALL_MEMBERS
                     ? "too few members answered in time"
                     : "node " + asked.node() + " did not answer in time";
         }

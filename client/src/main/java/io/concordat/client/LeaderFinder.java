@@ -65,7 +65,7 @@ final class LeaderFinder {
 
     /** {@code node} does not lead and names {@code hint}, 0 for none. Ignored once another node is tried. */
     void notLeader(int node, int hint, long now) {
-        if (node != candidate && node != Connection.ALL_MEMBERS) {
+        if (node != candidate && node != GroupConnection.ALL_MEMBERS) {
             return;
         }
         failures++;
@@ -83,7 +83,7 @@ final class LeaderFinder {
 
     void unreachable(int node, long now, long longestPause) {
         suspectedUntil.put(node, now + timeouts.suspicion());
-        if (node == candidate || node == Connection.ALL_MEMBERS) {
+        if (node == candidate || node == GroupConnection.ALL_MEMBERS) {
             failures++;
             candidate = after(node, now);
             readyAt = now + backoff.delay(failures, longestPause);

@@ -20,7 +20,7 @@ final class LeaderRouting implements Routing {
     }
 
     @Override
-    public @Nullable Connection connection() {
+    public @Nullable GroupConnection connection() {
         return connections.to(finder.candidate());
     }
 
@@ -58,7 +58,10 @@ final class LeaderRouting implements Routing {
 
     @Override
     public void received(
-            Connection from, Answer answer, Predicate<Answer> awaited, BiConsumer<Connection, Answer> accept) {
+            GroupConnection from,
+            Answer answer,
+            Predicate<Answer> awaited,
+            BiConsumer<GroupConnection, Answer> accept) {
         accept.accept(from, answer);
     }
 

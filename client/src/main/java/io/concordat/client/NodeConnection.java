@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One connection to a node. Answers are decoded on the I/O thread and handled on the loop; all else is confined to the
  * loop.
  */
-final class NodeConnection implements Connection, ClientDialer.Listener {
+final class NodeConnection implements GroupConnection, ClientDialer.Listener {
     /** The heap that one decoded answer, result or event takes in addition to its bytes. */
     private static final int OVERHEAD = 64;
 

@@ -19,8 +19,8 @@ final class NodeConnections {
 
     /** An open connection to {@code node}. Returns null after dialling a new one. */
     @Nullable
-    Connection to(int node) {
-        Connection existing = connections.get(node);
+    GroupConnection to(int node) {
+        GroupConnection existing = connections.get(node);
         if (existing != null) {
             return existing.open() ? existing : null;
         }
@@ -40,7 +40,7 @@ final class NodeConnections {
     }
 
     boolean isOpen(int node) {
-        Connection existing = connections.get(node);
+        GroupConnection existing = connections.get(node);
         return existing != null && existing.open();
     }
 
@@ -50,10 +50,10 @@ final class NodeConnections {
     }
 
     /** As {@link #all}, for some nodes. */
-    List<Connection> of(List<Integer> nodes) {
+    List<GroupConnection> of(List<Integer> nodes) {
         return connections.values().stream()
                 .filter(connection -> nodes.contains(connection.node()))
-                .map(Connection.class::cast)
+                .map(GroupConnection.class::cast)
                 .toList();
     }
 

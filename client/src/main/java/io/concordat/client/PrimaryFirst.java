@@ -28,7 +28,7 @@ final class PrimaryFirst {
     final int equal;
     private final long timeout;
     private final Clock clock;
-    final Supplier<Collection<Connection>> members;
+    final Supplier<Collection<GroupConnection>> members;
     private final WakeUp wakeUp;
     private final SortedMap<Integer, Integer> primaryNamedBy = new TreeMap<>();
     private final Map<Sending, Withheld> withheld = new LinkedHashMap<>();
@@ -43,7 +43,7 @@ final class PrimaryFirst {
      * @param timeout how long to wait for the primary alone, nanoseconds
      * @param members all connections, open or not
      */
-    PrimaryFirst(int equal, long timeout, Loop loop, Clock clock, Supplier<Collection<Connection>> members) {
+    PrimaryFirst(int equal, long timeout, Loop loop, Clock clock, Supplier<Collection<GroupConnection>> members) {
         this.equal = equal;
         this.timeout = timeout;
         this.clock = clock;
@@ -52,7 +52,7 @@ final class PrimaryFirst {
     }
 
     void send(Frame frame, Bytes session, long first) {
-        Optional<Connection> primary = primary();
+        Optional<GroupConnection> primary = primary();
         if (primary.isEmpty()) {
             toAllBut(0, frame);
             return;
@@ -120,11 +120,11 @@ final class PrimaryFirst {
     }
 
     void toAllBut(int node, Frame frame) {
-        Predicate<Connection> others = member -> member.open() && member.node() != node;
+        Predicate<GroupConnection> others = member -> member.open() && member.node() != node;
         members.get().stream().filter(others).forEach(member -> member.send(frame));
     }
 
-    private Optional<Connection> primary() {
+    private Optional<GroupConnection> primary() {
         return members.get().stream()
                 .filter(member -> member.open() && votes(member.node()) >= equal)
                 .findFirst();

@@ -145,7 +145,7 @@ public final class Proofs {
         }
 
         private void repeat() {
-            Connection voters = client.router.toGroup();
+            GroupConnection voters = client.router.toGroup();
             if (voters != null) {
                 Bundle bundle = Bundle.commands(context.identity(session), 1, List.of(command), 0, 0, context::sign);
                 voters.send(Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline)));

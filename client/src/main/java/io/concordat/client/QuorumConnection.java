@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If members refuse a command, it may still be executed: any member that has the signed bundle can propose it.
  * Confined to the client's loop.
  */
-final class QuorumConnection implements Connection {
+final class QuorumConnection implements GroupConnection {
     /**
      * The bound on one member's unconfirmed answers: the events that a session may have unacknowledged. A member that
      * sends more displaces only its own.
@@ -64,7 +64,7 @@ final class QuorumConnection implements Connection {
     }
 
     long connected() {
-        return primaryFirst.members.get().stream().filter(Connection::open).count();
+        return primaryFirst.members.get().stream().filter(GroupConnection::open).count();
     }
 
     @Override

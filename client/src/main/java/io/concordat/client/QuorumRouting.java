@@ -32,14 +32,14 @@ final class QuorumRouting implements Routing {
         ClientSetup setup = context.setup;
         int equal = setup.replies().matchingReplies(setup.nodes().size());
         // Learners have connections too, for their status.
-        Supplier<Collection<Connection>> voters = () -> connections.of(setup.nodes());
+        Supplier<Collection<GroupConnection>> voters = () -> connections.of(setup.nodes());
         this.quorum = new QuorumConnection(
                 new PrimaryFirst(equal, setup.timeouts().alone(), context.loop, context.clock, voters));
         this.backoff = new Backoff(setup.timeouts().firstBackoff(), context.random);
     }
 
     @Override
-    public @Nullable Connection connection() {
+    public @Nullable GroupConnection connection() {
         keepConnected();
         return quorum.open() ? quorum : null;
     }
@@ -102,7 +102,10 @@ final class QuorumRouting implements Routing {
     /** Only answers that the client waits for are stored, so that a Byzantine node cannot fill the memory. */
     @Override
     public void received(
-            Connection from, Answer answer, Predicate<Answer> awaited, BiConsumer<Connection, Answer> accept) {
+            GroupConnection from,
+            Answer answer,
+            Predicate<Answer> awaited,
+            BiConsumer<GroupConnection, Answer> accept) {
         if (awaited.test(answer)) {
             quorum.received(from.node(), answer).forEach(agreed -> accept.accept(quorum, agreed));
         }

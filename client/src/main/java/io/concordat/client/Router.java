@@ -52,7 +52,7 @@ final class Router {
 
     /** The connection to the leader or to all voters. Null while there is none; the client is pumped when there is. */
     @Nullable
-    Connection toGroup() {
+    GroupConnection toGroup() {
         if (holds) {
             return null;
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 interface Routing {
     /** The connection for a request to the group, or null while it is being dialled. */
     @Nullable
-    Connection connection();
+    GroupConnection connection();
 
     /** Dials what idle sessions need to receive their events. */
     void keepConnected();
@@ -39,7 +39,8 @@ interface Routing {
      *
      * @param awaited whether an answer is worth keeping until other voters confirm it
      */
-    void received(Connection from, Answer answer, Predicate<Answer> awaited, BiConsumer<Connection, Answer> accept);
+    void received(
+            GroupConnection from, Answer answer, Predicate<Answer> awaited, BiConsumer<GroupConnection, Answer> accept);
 
     /** The epoch has ended, and the sessions send their bundles again. */
     void stop();

@@ -6,7 +6,8 @@ package io.concordat.client;
  * @param bytes its part of the bytes in flight
  * @param begun whether some of its results have arrived
  */
-record SentBundle(Connection connection, long first, int count, int bytes, long sentAt, long giveUpAt, boolean begun) {
+record SentBundle(
+        GroupConnection connection, long first, int count, int bytes, long sentAt, long giveUpAt, boolean begun) {
     /** How long the rest of an answer may take before the commands are sent again. */
     private static final long REST_NANOS = 20_000_000;
 

@@ -38,7 +38,7 @@ final class SessionControl {
     private long keepAliveAt = Long.MAX_VALUE;
     private long closeBy = Long.MAX_VALUE;
     private Bundle.@Nullable Kind underWay;
-    private @Nullable Connection asked;
+    private @Nullable GroupConnection asked;
     private long giveUpAt = Long.MAX_VALUE;
     volatile boolean closing;
     /** The session closes because its client does; see {@code unless_saved} in {@code client.proto}. */
@@ -120,7 +120,7 @@ final class SessionControl {
                 : null;
     }
 
-    void sent(Connection to, Bundle.Kind kind) {
+    void sent(GroupConnection to, Bundle.Kind kind) {
         underWay = kind;
         announced = true;
         asked = to;
@@ -132,7 +132,7 @@ final class SessionControl {
     }
 
     /** Whether the newest request was sent over this connection. */
-    boolean asked(Connection connection) {
+    boolean asked(GroupConnection connection) {
         return asked == connection;
     }
 
@@ -180,7 +180,7 @@ final class SessionControl {
     }
 
     /** Returns whether the failure answers the request in flight. */
-    boolean failed(Connection from, int kind) {
+    boolean failed(GroupConnection from, int kind) {
         if (asked != from || underWay == null || underWay.ordinal() != kind) {
             return false;
         }
@@ -188,7 +188,7 @@ final class SessionControl {
         return true;
     }
 
-    void connectionLost(Connection connection) {
+    void connectionLost(GroupConnection connection) {
         if (asked == connection) {
             nothingUnderWay();
         }
@@ -203,7 +203,7 @@ final class SessionControl {
     }
 
     void tick(long now) {
-        Connection silent = asked;
+        GroupConnection silent = asked;
         if (giveUpAt <= now && silent != null) {
             nothingUnderWay();
             finder.unreachable(silent.node(), now);

@@ -72,7 +72,7 @@ final class UnorderedReads {
             ordered.ask(request, result);
             return;
         }
-        Connection voters = router.toGroup();
+        GroupConnection voters = router.toGroup();
         if (voters == null || now >= orderAt) {
             orderAt = now + ORDERED_EVERY_NANOS;
             ordered.ask(request, result);
@@ -98,7 +98,7 @@ final class UnorderedReads {
         ordered.ask(request, result);
     }
 
-    private long send(Connection voters, Bytes query, Request request) {
+    private long send(GroupConnection voters, Bytes query, Request request) {
         long id = ordered.nextId();
         voters.send(Messages.unordered(context.setup.group(), id, query, context.timeoutMillis(request.deadline())));
         return id;

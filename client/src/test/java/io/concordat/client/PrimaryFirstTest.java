@@ -25,7 +25,7 @@ class PrimaryFirstTest {
             2, ALONE.toNanos(), runtime.newLoop("client"), runtime.clock(), () -> List.copyOf(members));
 
     /** Records what it receives. */
-    private final class Member implements Connection {
+    private final class Member implements GroupConnection {
         private final int node;
         private boolean standing = true;
 

@@ -16,8 +16,8 @@ import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.process.NodeShutdown;
-import io.concordat.remote.internal.forming.Answer;
 import io.concordat.remote.internal.forming.FormSettings;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Peer;
 import io.concordat.remote.internal.forming.PeerLookup;
 import io.concordat.remote.internal.forming.Question;
@@ -56,7 +56,7 @@ public final class Forming implements AutoCloseable {
         this.plan = plan;
         this.draft = draft;
         this.directory = directory;
-        Answer.Empty own = new Answer.Empty(
+        FormingAnswer.Empty own = new FormingAnswer.Empty(
                 directory.key().publicKey(), directory.programKey().publicKey(), plan.terms(draft));
         this.rules = new FormingRules(
                 plan.founders().stream().map(Peer::name).toList(), plan.self().name(), own, plan.cluster());
@@ -154,7 +154,7 @@ public final class Forming implements AutoCloseable {
         synchronized (this) {
             questions = rules.beginRound();
         }
-        Map<String, Answer> answers = new ConcurrentHashMap<>();
+        Map<String, FormingAnswer> answers = new ConcurrentHashMap<>();
         // Each question ends within seconds.
         CompletableFuture<?> all = CompletableFuture.allOf(questions.stream()
                 .map(question -> ask(question).thenAccept(answer -> answers.put(question.to(), answer)))
@@ -167,31 +167,31 @@ public final class Forming implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<Answer> ask(Question question) {
+    private CompletableFuture<FormingAnswer> ask(Question question) {
         Peer peer = plan.founders().stream()
                 .filter(founder -> founder.name().equals(question.to()))
                 .findFirst()
                 .orElseThrow();
         return PeerLookup.ask(transport, peer, question)
-                .thenApply(answer -> answer instanceof Answer.None none
-                        ? new Answer.None(none.reason() + " (" + peer.address() + ")", none.refused())
+                .thenApply(answer -> answer instanceof FormingAnswer.None none
+                        ? new FormingAnswer.None(none.reason() + " (" + peer.address() + ")", none.refused())
                         : answer);
     }
 
-    private void form(List<Answer.Empty> founders) throws IOException {
+    private void form(List<FormingAnswer.Empty> founders) throws IOException {
         // Only now: a node that joins has the limits of its cluster.
         InitialLimits.requireQuota(draft.settings(), draft.groups().size());
         ConfigurationChecks.ofFrames(FrameLimits.of(ConfigKeys.limits(draft.settings()), founders.size()), null);
         byte[] id = new byte[16];
         new SecureRandom().nextBytes(id);
         ClusterFile first = plan.first(draft, Bytes.wrap(id), founders);
-        store(new Answer.Formed(first, first.history()), 1);
+        store(new FormingAnswer.Formed(first, first.history()), 1);
         LOG.info(
                 "{} has formed cluster {} of {}", plan.self().name(), first.id().toHex(), plan.founders());
     }
 
-    private boolean adopt(Answer.Formed found) throws IOException {
-        Answer.Formed cluster = found;
+    private boolean adopt(FormingAnswer.Formed found) throws IOException {
+        FormingAnswer.Formed cluster = found;
         if (own(cluster).isEmpty()) {
             try {
                 cluster = joining.join(found, directory.home());
@@ -213,7 +213,7 @@ public final class Forming implements AutoCloseable {
         return true;
     }
 
-    private void store(Answer.Formed cluster, int node) throws IOException {
+    private void store(FormingAnswer.Formed cluster, int node) throws IOException {
         directory.store(cluster, node, plan.stored());
         progress.reaches(
                 plan.self().name() + " is node " + node + " of cluster "
@@ -221,7 +221,7 @@ public final class Forming implements AutoCloseable {
                 "it starts, and waits for a quorum");
     }
 
-    private Optional<ClusterMember> own(Answer.Formed cluster) {
+    private Optional<ClusterMember> own(FormingAnswer.Formed cluster) {
         return cluster.history().roster().members().stream()
                 .filter(member -> member.key().equals(directory.key().publicKey()))
                 .findFirst();

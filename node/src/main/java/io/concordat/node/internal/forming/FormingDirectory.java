@@ -13,7 +13,7 @@ import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.NodeShutdown;
-import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
@@ -158,7 +158,7 @@ final class FormingDirectory implements AutoCloseable {
     }
 
     /** Makes it the ordinary directory of {@code node}. Synced when it returns. */
-    void store(Answer.Formed cluster, int node, Settings own) throws IOException {
+    void store(FormingAnswer.Formed cluster, int node, Settings own) throws IOException {
         if (cluster.history().roster().voter(node).isEmpty()) {
             Files.write(home.resolve(JOINING), new byte[0]);
         }

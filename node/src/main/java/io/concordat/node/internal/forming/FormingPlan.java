@@ -18,8 +18,8 @@ import io.concordat.node.internal.directory.InitialGroups;
 import io.concordat.node.internal.directory.InitialLimits;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.remote.Protocols;
-import io.concordat.remote.internal.forming.Answer;
 import io.concordat.remote.internal.forming.FormSettings;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Peer;
 import io.concordat.remote.internal.forming.PeerLookup;
 import java.nio.file.InvalidPathException;
@@ -160,17 +160,18 @@ public record FormingPlan(
     }
 
     /** {@code answers} are those of the founders, in their order. */
-    ClusterFile first(ClusterFile draft, Bytes id, List<Answer.Empty> answers) {
+    ClusterFile first(ClusterFile draft, Bytes id, List<FormingAnswer.Empty> answers) {
         Bytes admin = secret.administrator(id).publicKey();
         List<NodeEntry> nodes = new ArrayList<>();
         SortedMap<Bytes, String> names = new TreeMap<>(Map.of(admin, EnrolledClient.SECRET));
         for (Peer founder : founders) {
-            Answer.Empty keys = answers.get(nodes.size());
+            FormingAnswer.Empty keys = answers.get(nodes.size());
             nodes.add(ClusterFile.entry(member(founder, nodes.size() + 1, keys.key())));
             names.put(keys.key(), founder.name());
             names.put(keys.programKey(), MemberKeys.nameFor(founder.name()));
         }
-        List<Bytes> programs = answers.stream().map(Answer.Empty::programKey).toList();
+        List<Bytes> programs =
+                answers.stream().map(FormingAnswer.Empty::programKey).toList();
         return new ClusterFile(id, PROTOCOL, nodes, programs, List.of(admin), draft.groups(), draft.settings())
                 .withNames(names)
                 .withRevision(Revisions.NEWEST);

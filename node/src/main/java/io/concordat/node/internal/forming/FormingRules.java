@@ -1,7 +1,7 @@
 package io.concordat.node.internal.forming;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Question;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 final class FormingRules {
     private final List<String> founders;
     private final String self;
-    private final Answer.Empty own;
+    private final FormingAnswer.Empty own;
     private final @Nullable Bytes cluster;
 
     /** All founders in their order, if they were empty in the previous round. */
-    private @Nullable List<Answer.Empty> emptyBefore;
+    private @Nullable List<FormingAnswer.Empty> emptyBefore;
 
     private boolean outdated;
     private boolean decided;
@@ -46,13 +46,13 @@ final class FormingRules {
     record Wait(List<String> reasons) implements Decision {}
 
     /** Store a new cluster of these founders, which are in the order of the list. */
-    record Form(List<Answer.Empty> founders) implements Decision {}
+    record Form(List<FormingAnswer.Empty> founders) implements Decision {}
 
     /** Store this cluster, after joining it if it lacks this node's key. */
-    record Adopt(Answer.Formed cluster) implements Decision {}
+    record Adopt(FormingAnswer.Formed cluster) implements Decision {}
 
     /** {@code cluster} is the only one that this node may adopt; null also allows forming. */
-    FormingRules(List<String> founders, String self, Answer.Empty own, @Nullable Bytes cluster) {
+    FormingRules(List<String> founders, String self, FormingAnswer.Empty own, @Nullable Bytes cluster) {
         this.founders = List.copyOf(founders);
         this.self = self;
         this.own = own;
@@ -68,42 +68,42 @@ final class FormingRules {
                 .toList();
     }
 
-    Answer answer(Question question) {
+    FormingAnswer answer(Question question) {
         if (!question.from().isEmpty() && !question.to().equals(self)) {
-            return new Answer.None("the node at this address is called " + self, false);
+            return new FormingAnswer.None("the node at this address is called " + self, false);
         }
         if (decided) {
-            return new Answer.None("it is about to start", false);
+            return new FormingAnswer.None("it is about to start", false);
         }
         if (cluster != null) {
-            return new Answer.None("it waits for cluster " + cluster.toHex(), false);
+            return new FormingAnswer.None("it waits for cluster " + cluster.toHex(), false);
         }
         outdated |= question.last();
         return own;
     }
 
     /** Ends the round. {@code answers} has one for each of its questions, by the name of the receiver. */
-    Decision endRound(Map<String, Answer> answers) {
-        List<Answer.Empty> before = emptyBefore;
+    Decision endRound(Map<String, FormingAnswer> answers) {
+        List<FormingAnswer.Empty> before = emptyBefore;
         emptyBefore = null;
         Decision decision = outdated ? new Wait(List.of()) : decide(answers, before);
         decided = !(decision instanceof Wait);
         return decision;
     }
 
-    private Decision decide(Map<String, Answer> answers, @Nullable List<Answer.Empty> before) {
-        List<Answer.Formed> formed = new ArrayList<>();
-        List<Answer.Empty> empty = new ArrayList<>(List.of(own));
+    private Decision decide(Map<String, FormingAnswer> answers, @Nullable List<FormingAnswer.Empty> before) {
+        List<FormingAnswer.Formed> formed = new ArrayList<>();
+        List<FormingAnswer.Empty> empty = new ArrayList<>(List.of(own));
         List<String> reasons = new ArrayList<>();
         for (String name : others()) {
-            Answer answer = Objects.requireNonNull(answers.get(name));
+            FormingAnswer answer = Objects.requireNonNull(answers.get(name));
             String obstacle = obstacle(answer);
             if (obstacle != null) {
                 reasons.add(name + ": " + obstacle);
-            } else if (answer instanceof Answer.Formed found) {
+            } else if (answer instanceof FormingAnswer.Formed found) {
                 formed.add(found);
             } else {
-                empty.add((Answer.Empty) answer);
+                empty.add((FormingAnswer.Empty) answer);
             }
         }
         if (!formed.isEmpty()) {
@@ -113,7 +113,7 @@ final class FormingRules {
             reasons.add("no peer has cluster " + cluster.toHex());
         } else if (reasons.isEmpty() && !self.equals(founders.get(0))) {
             reasons.add("the first founder, " + founders.get(0) + ", has not formed the cluster yet");
-        } else if (empty.stream().map(Answer.Empty::key).distinct().count() < empty.size()) {
+        } else if (empty.stream().map(FormingAnswer.Empty::key).distinct().count() < empty.size()) {
             reasons.add("two founders have the same key; empty the directory that is a copy");
         } else if (reasons.isEmpty() && empty.equals(before)) {
             return new Form(List.copyOf(empty));
@@ -123,7 +123,7 @@ final class FormingRules {
         return new Wait(List.copyOf(reasons));
     }
 
-    private static Decision adopt(List<Answer.Formed> formed) {
+    private static Decision adopt(List<FormingAnswer.Formed> formed) {
         List<String> ids = formed.stream()
                 .map(each -> each.first().id().toHex())
                 .distinct()
@@ -135,15 +135,15 @@ final class FormingRules {
                         .orElseThrow());
     }
 
-    private @Nullable String obstacle(Answer answer) {
-        if (answer instanceof Answer.None none) {
+    private @Nullable String obstacle(FormingAnswer answer) {
+        if (answer instanceof FormingAnswer.None none) {
             return none.reason();
-        } else if (answer instanceof Answer.Formed formed) {
+        } else if (answer instanceof FormingAnswer.Formed formed) {
             return cluster == null || cluster.equals(formed.first().id())
                     ? null
                     : "it belongs to cluster " + formed.first().id().toHex();
         }
-        Map<String, String> theirs = ((Answer.Empty) answer).terms();
+        Map<String, String> theirs = ((FormingAnswer.Empty) answer).terms();
         SortedSet<String> keys = new TreeSet<>(theirs.keySet());
         keys.addAll(own.terms().keySet());
         List<String> differences = keys.stream()

@@ -19,7 +19,7 @@ import io.concordat.files.HostAddress;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.remote.ConcordatAdmin;
-import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,12 +38,12 @@ final class Joining {
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final FormingPlan plan;
-    private final Answer.Empty own;
+    private final FormingAnswer.Empty own;
     private final MachineCatalog machines;
     private final FormingProgress progress;
     private @Nullable Long silentSince;
 
-    Joining(FormingPlan plan, Answer.Empty own, MachineCatalog machines, FormingProgress progress) {
+    Joining(FormingPlan plan, FormingAnswer.Empty own, MachineCatalog machines, FormingProgress progress) {
         this.plan = plan;
         this.own = own;
         this.machines = machines;
@@ -54,7 +54,7 @@ final class Joining {
      * Returns the cluster with this node in it. After a {@link ClientException} the call may be repeated. Throws {@link
      * ConfigRefused}, before anything is changed, if this node could not run the cluster's configuration.
      */
-    Answer.Formed join(Answer.Formed cluster, Path home) {
+    FormingAnswer.Formed join(FormingAnswer.Formed cluster, Path home) {
         ClientFile identity = new ClientFile(
                 cluster.reading(plan.secret()).administrator(cluster.first().id()), true);
         try (ConcordatAdmin admin = ConcordatAdmin.open(home, cluster.first(), cluster.history(), identity, TIMEOUT)) {
@@ -64,7 +64,7 @@ final class Joining {
             if (admin.history().configuration() == null) {
                 throw new ClientException(ErrorCode.NOT_READY, "the cluster is changing");
             }
-            return new Answer.Formed(cluster.first(), admin.history());
+            return new FormingAnswer.Formed(cluster.first(), admin.history());
         }
     }
 

@@ -13,8 +13,8 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.net.GuestService;
 import io.concordat.node.internal.member.NetworkEpochs;
 import io.concordat.remote.ConcordatAdmin;
-import io.concordat.remote.internal.forming.Answer;
 import io.concordat.remote.internal.forming.FormSettings;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Question;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.io.IOException;
@@ -57,7 +57,8 @@ public final class SecretHolder implements AutoCloseable {
             return null;
         }
         ClusterSecret read = FormingPlan.secret(file);
-        ClusterSecret secret = new Answer.Formed(epochs.directory.epochs().first(), epochs.known()).reading(read);
+        ClusterSecret secret =
+                new FormingAnswer.Formed(epochs.directory.epochs().first(), epochs.known()).reading(read);
         if (read.verbatim().filter(secret::equals).isPresent()) {
             LOG.warn(
                     "The secret of this cluster includes the byte order mark, the encoding or the line ends of {},"
@@ -66,7 +67,7 @@ public final class SecretHolder implements AutoCloseable {
                     file);
         }
         SecretHolder holder = new SecretHolder(epochs, secret);
-        if (holder.answer() instanceof Answer.None none && none.refused()) {
+        if (holder.answer() instanceof FormingAnswer.None none && none.refused()) {
             LOG.warn("The secret in {} has no effect: {}. No node can join with it.", file, none.reason());
         }
         epochs.transport.serve(new GuestService(secret, holder::answer));
@@ -78,15 +79,15 @@ public final class SecretHolder implements AutoCloseable {
         return answer().encode();
     }
 
-    private Answer answer() {
+    private FormingAnswer answer() {
         EpochHistory history = epochs.known();
         if (history.epoch() > 0 && history.configuration() == null) {
-            return new Answer.None("it is catching up", false);
+            return new FormingAnswer.None("it is catching up", false);
         }
-        Answer.Formed cluster = new Answer.Formed(first, history);
+        FormingAnswer.Formed cluster = new FormingAnswer.Formed(first, history);
         return cluster.clients().stream().anyMatch(client -> client.key().equals(administrator.publicKey()))
                 ? cluster
-                : new Answer.None(REVOKED, true);
+                : new FormingAnswer.None(REVOKED, true);
     }
 
     /** Continues a join in the background, also after a restart. */

@@ -5,7 +5,7 @@ import static io.concordat.node.internal.forming.SimulatedFounders.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Question;
 import java.util.HashSet;
 import java.util.List;
@@ -132,7 +132,7 @@ class FormingRulesTest {
     @Test
     void differentTermsAreNamedAndFormNothing() {
         FormingRules rules = new FormingRules(NAMES, "a", empty(1, Map.of("groups", "main,x")), null);
-        Map<String, Answer> answers =
+        Map<String, FormingAnswer> answers =
                 Map.of("b", empty(2, Map.of("groups", "main,x")), "c", empty(3, Map.of("raft.lease", "true")));
         assertThat(afterRounds(rules, answers))
                 .containsExactly("c: groups is the default there and 'main,x' here,"
@@ -151,10 +151,10 @@ class FormingRulesTest {
     @Test
     void aClusterIdForbidsFormingAndOtherClusters() {
         FormingRules rules = new FormingRules(NAMES, "a", empty(1, Map.of()), bytes(7, 16));
-        assertThat(rules.answer(new Question("b", "a", true))).isInstanceOf(Answer.None.class);
+        assertThat(rules.answer(new Question("b", "a", true))).isInstanceOf(FormingAnswer.None.class);
         assertThat(afterRounds(rules, Map.of("b", empty(2, Map.of()), "c", empty(3, Map.of()))))
                 .containsExactly("no peer has cluster " + bytes(7, 16).toHex());
-        Answer.Formed wanted = cluster(7, List.of(bytes(9, 32)));
+        FormingAnswer.Formed wanted = cluster(7, List.of(bytes(9, 32)));
         rules.beginRound();
         assertThat(rules.endRound(Map.of("b", cluster(8, List.of(bytes(9, 32))), "c", wanted)))
                 .isEqualTo(new FormingRules.Adopt(wanted));
@@ -174,10 +174,10 @@ class FormingRulesTest {
     void aNodeDoesNotAnswerForAnotherName() {
         FormingRules rules = new FormingRules(NAMES, "b", empty(2, Map.of()), null);
         assertThat(rules.answer(new Question("a", "c", false)))
-                .isEqualTo(new Answer.None("the node at this address is called b", false));
+                .isEqualTo(new FormingAnswer.None("the node at this address is called b", false));
     }
 
-    private static List<String> afterRounds(FormingRules rules, Map<String, Answer> answers) {
+    private static List<String> afterRounds(FormingRules rules, Map<String, FormingAnswer> answers) {
         List<String> reasons = List.of();
         for (int round = 0; round < 3; round++) {
             rules.beginRound();
@@ -188,7 +188,7 @@ class FormingRulesTest {
         return reasons;
     }
 
-    private static Answer.Empty empty(int key, Map<String, String> terms) {
-        return new Answer.Empty(bytes(key, 32), bytes(100 + key, 32), new TreeMap<>(terms));
+    private static FormingAnswer.Empty empty(int key, Map<String, String> terms) {
+        return new FormingAnswer.Empty(bytes(key, 32), bytes(100 + key, 32), new TreeMap<>(terms));
     }
 }

@@ -5,7 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
-import io.concordat.remote.internal.forming.Answer;
+import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Question;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Founders that run {@link FormingRules}, with their disks and the messages between them. */
 final class SimulatedFounders {
-    private static final Answer LOST = new Answer.None("no answer", false);
+    private static final FormingAnswer LOST = new FormingAnswer.None("no answer", false);
 
     private final List<String> names;
     private final List<Founder> founders = new ArrayList<>();
@@ -29,13 +29,13 @@ final class SimulatedFounders {
     private int drawn;
 
     /** {@code round} collects the answers; only the sender's open round is ever read. */
-    private record Asked(Question question, Map<String, Answer> round) {}
+    private record Asked(Question question, Map<String, FormingAnswer> round) {}
 
     private static final class Founder {
-        Answer.Empty own;
-        Answer.Formed stored;
+        FormingAnswer.Empty own;
+        FormingAnswer.Formed stored;
         FormingRules rules;
-        Map<String, Answer> round;
+        Map<String, FormingAnswer> round;
         FormingRules.Decision decision;
     }
 
@@ -54,17 +54,17 @@ final class SimulatedFounders {
                 .toBytes();
     }
 
-    static Answer.Formed cluster(int id, List<Bytes> keys) {
+    static FormingAnswer.Formed cluster(int id, List<Bytes> keys) {
         List<NodeEntry> nodes = IntStream.range(0, keys.size())
                 .mapToObj(i -> new NodeEntry(i + 1, "h" + i, 1, 2, keys.get(i)))
                 .toList();
         ClusterFile first =
                 new ClusterFile(bytes(id, 16), "raft", nodes, List.of(), List.of(), List.of(), Settings.NONE);
-        return new Answer.Formed(first, first.history());
+        return new FormingAnswer.Formed(first, first.history());
     }
 
     void wipe(int i) {
-        founders.get(i).own = new Answer.Empty(bytes(++drawn, 32), bytes(++drawn, 32), new TreeMap<>());
+        founders.get(i).own = new FormingAnswer.Empty(bytes(++drawn, 32), bytes(++drawn, 32), new TreeMap<>());
         founders.get(i).stored = null;
         restart(i);
     }
@@ -83,7 +83,8 @@ final class SimulatedFounders {
             return;
         } else if (founder.decision instanceof FormingRules.Form form) {
             founder.stored = cluster(
-                    ++drawn, form.founders().stream().map(Answer.Empty::key).toList());
+                    ++drawn,
+                    form.founders().stream().map(FormingAnswer.Empty::key).toList());
         } else if (founder.decision instanceof FormingRules.Adopt adopt) {
             founder.stored = adopt.cluster();
         } else if (founder.round == null) {
@@ -116,7 +117,7 @@ final class SimulatedFounders {
 
     private void deliver(Asked asked) {
         Founder receiver = founders.get(names.indexOf(asked.question().to()));
-        Answer answer = receiver.stored == null ? receiver.rules.answer(asked.question()) : receiver.stored;
+        FormingAnswer answer = receiver.stored == null ? receiver.rules.answer(asked.question()) : receiver.stored;
         asked.round().putIfAbsent(asked.question().to(), answer);
     }
 

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  *
  * @param identity the administrator that the secret stands for
  */
-public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
+public record PeerLookup(FormingAnswer.Formed cluster, ClientFile identity) {
     /** A pipe can be read only once, and a node needs its secret both to form a cluster and to serve it. */
     private static final Map<Path, ClusterSecret> FROM_PIPES = new ConcurrentHashMap<>();
 
@@ -64,24 +64,24 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
         }
     }
 
-    /** The future never fails: the lack of an answer is an {@link Answer.None}. */
-    public static CompletableFuture<Answer> ask(GuestTransport transport, Peer peer, Question question) {
+    /** The future never fails: the lack of an answer is an {@link FormingAnswer.None}. */
+    public static CompletableFuture<FormingAnswer> ask(GuestTransport transport, Peer peer, Question question) {
         InetSocketAddress address = InetSocketAddress.createUnresolved(
                 peer.address().host(), peer.address().port());
         return transport
                 .ask(address, question.encode())
                 .handle((answer, failure) -> failure == null
                         ? decoded(answer)
-                        : new Answer.None(
+                        : new FormingAnswer.None(
                                 Objects.requireNonNullElse(failure.getMessage(), failure.toString()),
                                 failure instanceof GuestRefused));
     }
 
-    private static Answer decoded(Bytes answer) {
+    private static FormingAnswer decoded(Bytes answer) {
         try {
-            return Answer.decode(answer);
+            return FormingAnswer.decode(answer);
         } catch (MalformedException e) {
-            return new Answer.None("its answer cannot be read: " + e.getMessage(), false);
+            return new FormingAnswer.None("its answer cannot be read: " + e.getMessage(), false);
         }
     }
 
@@ -92,8 +92,8 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
     public static PeerLookup find(String peers, Path secretFile, Duration timeout) {
         List<Peer> all = Peer.parseList(peers);
         ClusterSecret secret = readSecret(secretFile);
-        Map<Peer, Answer> answers = new ConcurrentHashMap<>();
-        CompletableFuture<Answer.Formed> found = new CompletableFuture<>();
+        Map<Peer, FormingAnswer> answers = new ConcurrentHashMap<>();
+        CompletableFuture<FormingAnswer.Formed> found = new CompletableFuture<>();
         try (GuestTransport transport = new GuestTransport(secret, Ed25519Key.generate(new SecureRandom()))) {
             // Not earlier: a busy machine takes seconds to load the classes of TLS.
             long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
@@ -101,7 +101,7 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
                 CompletableFuture<?> round = CompletableFuture.allOf(all.stream()
                         .map(peer -> ask(transport, peer, new Question("", peer.name(), false))
                                 .thenAccept(answer -> {
-                                    if (answer instanceof Answer.Formed formed) {
+                                    if (answer instanceof FormingAnswer.Formed formed) {
                                         found.complete(formed);
                                     } else {
                                         answers.put(peer, answer);
@@ -109,13 +109,14 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
                                 }))
                         .toArray(CompletableFuture<?>[]::new));
                 await(CompletableFuture.anyOf(found, round), deadline - System.nanoTime());
-                boolean refused = answers.values().stream().anyMatch(a -> a instanceof Answer.None no && no.refused())
-                        && answers.values().stream().noneMatch(Answer.Empty.class::isInstance);
+                boolean refused =
+                        answers.values().stream().anyMatch(a -> a instanceof FormingAnswer.None no && no.refused())
+                                && answers.values().stream().noneMatch(FormingAnswer.Empty.class::isInstance);
                 if (!refused) {
                     await(found, Math.min(PAUSE_NANOS, deadline - System.nanoTime()));
                 }
                 if (found.isDone()) {
-                    Answer.Formed cluster = found.join();
+                    FormingAnswer.Formed cluster = found.join();
                     return new PeerLookup(
                             cluster,
                             new ClientFile(
@@ -132,10 +133,11 @@ public record PeerLookup(Answer.Formed cluster, ClientFile identity) {
         }
     }
 
-    private static String reasons(List<Peer> all, Map<Peer, Answer> answers) {
+    private static String reasons(List<Peer> all, Map<Peer, FormingAnswer> answers) {
         return all.stream()
                 .map(peer -> peer + ": "
-                        + (answers.getOrDefault(peer, new Answer.None("no answer", false)) instanceof Answer.None none
+                        + (answers.getOrDefault(peer, new FormingAnswer.None("no answer", false))
+                                        instanceof FormingAnswer.None none
                                 ? none.reason()
                                 : "it waits for the other founders"))
                 .collect(Collectors.joining("; "));

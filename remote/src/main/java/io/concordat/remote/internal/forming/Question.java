@@ -10,7 +10,7 @@ import io.concordat.bytes.MalformedException;
  *
  * @param from the name of the sender, empty for a client
  * @param to the name that the sender has for the receiver
- * @param last whether the first founder forms a cluster if all answers to this question are {@link Answer.Empty}
+ * @param last whether the first founder forms a cluster if all answers to this question are {@link FormingAnswer.Empty}
  */
 public record Question(String from, String to, boolean last) {
     private static final int FORMAT = 1;

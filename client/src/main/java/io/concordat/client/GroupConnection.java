@@ -4,7 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.transport.Frame;
 
 /** Where a request is sent, and where its answer comes from: one node, or all voters of a PBFT group. */
-interface Connection {
+interface GroupConnection {
     /** The {@link #node} of a connection to all voters. */
     int ALL_MEMBERS = 0;
 

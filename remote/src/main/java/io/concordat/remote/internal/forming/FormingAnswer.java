@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What a peer says to a {@link Question}. */
-public sealed interface Answer {
+public sealed interface FormingAnswer {
     Bytes encode();
 
     /**
@@ -27,7 +27,7 @@ public sealed interface Answer {
      * @param programKey the public key of the program that hosts it
      * @param terms what all founders must have in common: peers, groups and agreed settings
      */
-    record Empty(Bytes key, Bytes programKey, SortedMap<String, String> terms) implements Answer {
+    record Empty(Bytes key, Bytes programKey, SortedMap<String, String> terms) implements FormingAnswer {
         public Empty {
             terms = Collections.unmodifiableSortedMap(new TreeMap<>(terms));
         }
@@ -45,7 +45,7 @@ public sealed interface Answer {
     }
 
     /** The peer has stored this cluster. */
-    record Formed(ClusterFile first, EpochHistory history) implements Answer {
+    record Formed(ClusterFile first, EpochHistory history) implements FormingAnswer {
         /** The keys of the newest epoch. */
         public List<EnrolledClient> clients() {
             return history.configuration() == null
@@ -75,7 +75,7 @@ public sealed interface Answer {
      *
      * @param refused whether the peer does not accept the secret
      */
-    record None(String reason, boolean refused) implements Answer {
+    record None(String reason, boolean refused) implements FormingAnswer {
         @Override
         public Bytes encode() {
             return new ByteWriter(256)
@@ -87,7 +87,7 @@ public sealed interface Answer {
     }
 
     /** Verifies the certificates of a cluster. */
-    static Answer decode(Bytes encoded) throws MalformedException {
+    static FormingAnswer decode(Bytes encoded) throws MalformedException {
         return ByteReader.all(encoded, in -> {
             int kind = in.u8();
             return switch (kind) {
