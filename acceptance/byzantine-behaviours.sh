@@ -8,9 +8,11 @@ SEEDS=$(scaled 50 2)
 KINDS="equivocating-proposal double-vote equivocating-view-change silent selectively-silent slow-primary
   forged-signature foreign-key replay wrong-digest wrong-checkpoint false-transfer garbage malformed-lengths flood
   far-future censor colluding-client false-replies state-loss mutation
-  false-hello false-clock hidden-certificate old-bundles false-events useless-proofs stale-answers forged-handover"
+  false-hello false-clock hidden-certificate old-bundles false-events useless-proofs stale-answers forged-handover
+  false-complaints replayed-complaints forged-complaints"
 EVIDENCE=" equivocating-proposal double-vote equivocating-view-change wrong-checkpoint "
 OVERCOME=" silent selectively-silent slow-primary censor false-replies state-loss false-hello hidden-certificate old-bundles false-events stale-answers "
+OVERCOME+="false-complaints replayed-complaints "
 
 # cell KIND NODES: half of the seeds under all faults, half without any
 cell() {

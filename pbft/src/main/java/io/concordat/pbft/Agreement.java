@@ -15,7 +15,6 @@ import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.PendingRequests.PrimaryLatencyMonitor;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ final class Agreement {
     private final PbftCore core;
     private final SlotExecution execution;
     private final Forwarded forwarded;
-    private final PrimaryLatencyMonitor pace;
+    private final PeerContact contact;
     /** Received proposals of this view that wait for earlier slots. */
     private final SortedMap<Long, PrePrepare> early = new TreeMap<>();
 
@@ -63,12 +63,14 @@ final class Agreement {
     private long declaredIn = -1;
 
     private long declaredSeq;
+    /** The highest slot whose proposal has arrived in this view. */
+    private long offered;
 
-    Agreement(PbftCore core, SlotExecution execution, Forwarded forwarded, PrimaryLatencyMonitor pace) {
+    Agreement(PbftCore core, SlotExecution execution, Forwarded forwarded, PeerContact contact) {
         this.core = core;
         this.execution = execution;
         this.forwarded = forwarded;
-        this.pace = pace;
+        this.contact = contact;
         this.next = execution.executed() + 1;
     }
 
@@ -96,7 +98,11 @@ final class Agreement {
             return;
         }
         forwardedLast = false;
-        long index = propose(forwarded.with(event.bundles()), event.wallMillis());
+        // A backup may have forwarded a bundle while it waited in the queue of this primary.
+        List<Bundle> fresh = event.bundles().stream()
+                .filter(bundle -> !underWay(bundle) && !core.decided.awaitsExecution(bundle))
+                .toList();
+        long index = propose(forwarded.with(fresh), event.wallMillis());
         core.out.add(new Effect.Accepted(event.proposalId(), index, core.view.number()));
     }
 
@@ -111,6 +117,11 @@ final class Agreement {
     /** Whether this replica has proposed {@code bundle} and waits for the decision. */
     boolean underWay(Bundle bundle) {
         return proposed.getOrDefault(bundle.digest(), 0L) > execution.executed();
+    }
+
+    /** Whether the primary has proposed a slot that is not executed here. */
+    boolean inFlight() {
+        return Math.max(offered, reproposed) > execution.executed();
     }
 
     /** Whether an empty slot may be proposed: several at once, and one slot stays free for clients. */
@@ -133,18 +144,23 @@ final class Agreement {
         bundles.forEach(bundle -> proposed.put(bundle.digest(), batch.index()));
         next++;
         // The proposal need not be durable: a primary that restarts proposes nothing more in its view.
-        core.out.sendAfterSync(new PrePrepare(statement, batch), declaredSeq);
-        acceptNew(statement, batch);
+        PrePrepare proposal = new PrePrepare(statement, batch);
+        toCurrentMembers(to -> core.out.sendAfterSync(to, proposal, declaredSeq));
+        accept(core.slots.at(statement.index()), statement, batch);
         return statement.index();
     }
 
-    private void acceptNew(Statement proposal, Batch batch) {
-        if (batch.size() >= LargeCopies.LEAST_BYTES) {
-            for (int member : core.quorums.members()) {
-                core.copies.first(member, proposal.digest(), batch.size(), proposal.signer() != core.self, core.now());
+    /** A member that is far behind could not use a proposal or vote. It asks for decided slots instead. */
+    private void toCurrentMembers(IntConsumer send) {
+        for (int member : core.quorums.members()) {
+            if (member != core.self && !contact.farBehind(member, execution.executed())) {
+                send.accept(member);
             }
         }
-        accept(core.slots.at(proposal.index()), proposal, batch);
+    }
+
+    private void sendAfterSync(Vote vote) {
+        toCurrentMembers(to -> core.out.sendAfterSync(to, vote));
     }
 
     /** Stores that this replica proposes in {@code view}, before its first proposal leaves. */
@@ -158,7 +174,7 @@ final class Agreement {
     void received(int sender, PrePrepare message) {
         BackupState here = new BackupState(core.view, core.slots, reproposed, execution.executed());
         // A proposal seems early if the one before it has waited in a queue. It is accepted only in its turn.
-        long soon = core.now() + (core.crowding.factor() - 1) * ClusterTime.SURPLUS_NANOS;
+        long soon = core.now() + core.config.requestNanos();
         if (core.drops(sender, validate(message, sender, here, core.time, soon))) {
             return;
         }
@@ -170,7 +186,7 @@ final class Agreement {
             if (before != null && before.statement().contradicts(statement)) {
                 core.evidence(before.statement(), statement);
             }
-            pace.accepted(statement.index());
+            offered = Math.max(offered, statement.index());
             // A correct primary has fewer in flight. A dropped proposal that is needed is sent again.
             if (early.size() > 2 * core.config.open()) {
                 early.remove(early.lastKey());
@@ -211,7 +227,7 @@ final class Agreement {
                 core.time.accepted(nanos, core.now());
             }
             if (current) {
-                acceptNew(statement, first.batch());
+                accept(core.slots.at(index), statement, first.batch());
             }
         }
     }
@@ -250,11 +266,18 @@ final class Agreement {
                     && !digest.equals(ViewChangeRules.nullBatch(index).digest(core.context))) {
                 all = false;
                 if (core.slots.at(index).seek(digest)) {
-                    core.out.send(new Fetch(index, digest));
+                    fetch(change.statement().signer(), index, digest);
                 }
             }
         }
         return all;
+    }
+
+    /** Asks one member that should have the batch. If it does not answer, {@link Catchup} asks the others in turn. */
+    private void fetch(int from, long index, Hash digest) {
+        if (from != core.self) {
+            core.out.send(from, new Fetch(index, digest));
+        }
     }
 
     /** Accepts a proposal of the NEW-VIEW. Its batch may be missing here and is then requested. */
@@ -273,7 +296,7 @@ final class Agreement {
             accept(slot, proposal, batch);
         } else {
             slot.accept(proposal);
-            core.out.send(new Fetch(proposal.index(), proposal.digest()));
+            fetch(proposal.signer(), proposal.index(), proposal.digest());
         }
     }
 
@@ -314,7 +337,7 @@ final class Agreement {
         restored(view);
         next = Math.max(reproposed, execution.executed()) + 1;
         core.time.begin(now);
-        pace.viewBegins();
+        offered = 0;
         early.clear();
         proposed.clear();
         view.proposals().forEach(this::acceptAgain);
@@ -344,14 +367,12 @@ final class Agreement {
         if (batch != null) {
             slot.hold(proposal.digest(), batch);
         }
-        if (slot.index() > execution.executed()) {
-            pace.accepted(slot.index());
-        }
+
         Statement prepare = null;
         if (core.view.votes() && proposal.signer() != core.self) {
             prepare = core.sign(Phase.PREPARE, proposal.view(), proposal.index(), proposal.digest());
             slot.ownPrepare(prepare);
-            core.out.sendAfterSync(new Vote(prepare));
+            sendAfterSync(new Vote(prepare));
         }
         core.out.write(PbftRecords.accepted(proposal, prepare));
         if (core.view.votes()) {
@@ -424,7 +445,7 @@ final class Agreement {
         slot.prepared(certificate);
         Statement commit = core.sign(Phase.COMMIT, view, slot.index(), proposal.digest());
         slot.ownCommit(commit, core.out.write(PbftRecords.prepared(certificate, commit)));
-        core.out.sendAfterSync(new Vote(commit));
+        sendAfterSync(new Vote(commit));
     }
 
     /** Decides a slot. COMMITs of a quorum are enough, even if the slot is not prepared here. */
@@ -443,8 +464,11 @@ final class Agreement {
             if (held != null && held.statement().digest().equals(certificate.digest())) {
                 slot.hold(certificate.digest(), held.batch());
             }
-            if (slot.body(certificate.digest()) == null && slot.index() > execution.executed()) {
-                core.out.send(new Fetch(slot.index(), certificate.digest()));
+            // Votes overtake a large proposal. It is missing only if it was dropped, or a later one has arrived.
+            if (slot.body(certificate.digest()) == null
+                    && slot.index() > execution.executed()
+                    && slot.index() <= offered) {
+                fetch(commits.get((int) (slot.index() % commits.size())).signer(), slot.index(), certificate.digest());
             }
         }
     }
@@ -474,7 +498,7 @@ final class Agreement {
     void received(int sender, Fetch message) {
         Slot slot = core.slots.find(message.index());
         Batch batch = slot == null ? null : slot.body(message.digest());
-        if (batch != null && core.maySend(sender, message.digest(), batch)) {
+        if (batch != null && core.answersTo(sender).take(batch.size(), core.now())) {
             core.out.send(sender, new Body(batch, message.digest()));
         } else if (batch == null && slot != null && slot.has(message.digest())) {
             execution.batches.serve(sender, message.index());

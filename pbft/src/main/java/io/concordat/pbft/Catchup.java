@@ -1,24 +1,16 @@
 package io.concordat.pbft;
 
-import io.concordat.batch.Batch;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Beat;
-import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.PbftMessage.Fetch;
-import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.Offer;
-import io.concordat.pbft.PbftMessage.PrePrepare;
-import io.concordat.pbft.PbftMessage.Stable;
-import io.concordat.pbft.PbftMessage.ViewChange;
-import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.SlotWindow.Slot;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
@@ -26,37 +18,43 @@ import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends lost messages again (P35). Replicas exchange their state in beats. A replica that does not progress gets the
- * votes and proposals of its open slots. One in an earlier view gets the NEW-VIEW. One that asks gets decided slots
- * with their certificates, or a snapshot if they were deleted.
+ * Sends beats, and lets a replica that lags pull what it lacks. It asks one other replica at a time, and gets decided
+ * slots with their certificates, or a snapshot if they were deleted.
  */
 final class Catchup {
     private static final long SERVE = 2;
     private static final int SLOTS_AT_ONCE = 16;
     private static final int FETCHES_AT_ONCE = 4;
-    private static final int IDLE_BEATS = 5;
+
     private static final int EMPTY_WINDOWS = 4;
     private static final int MAX_BYTES = 1 << 20;
 
     private final PbftCore core;
     private final SlotExecution execution;
-    private final Checkpoints checkpoints;
+
     private final ViewChanger changer;
     private final PbftCompaction compaction;
+    private final PeerContact contact;
     private final SortedMap<Integer, Peer> peers = new TreeMap<>();
+
     private long emptySlotsSince = Long.MIN_VALUE; // a monotonic clock may be negative
     private long beatAt = Long.MIN_VALUE;
+    private int ticksSinceBeat;
     private long executedAtBeat;
     private int sources;
     private long askAt = Long.MIN_VALUE;
     private long askPause;
+    private int fetchSources;
+    private long fetchAt = Long.MIN_VALUE;
     private boolean waits;
     private @Nullable CatchupRead serving;
 
@@ -64,20 +62,17 @@ final class Catchup {
     private static final class Peer {
         private Beat beat;
         private long beatAt;
-        /** When it last got what it seemed to lack. */
-        private long answeredAt;
+
         /** The slot after the last decided one that was sent to it, and when that was. */
         private long servedNext;
 
         private long servedAt;
         /** Empty slots that were proposed for it since {@code emptySlotsSince}. */
         private int emptySlots;
-        /** When the votes for a slot are sent to it again. */
-        private final SortedMap<Long, Long> repeatAt = new TreeMap<>();
 
         private Peer(Beat first, long longAgo) {
             beat = first;
-            answeredAt = longAgo;
+
             servedAt = longAgo;
         }
     }
@@ -98,14 +93,15 @@ final class Catchup {
     Catchup(
             PbftCore core,
             SlotExecution execution,
-            Checkpoints checkpoints,
             ViewChanger changer,
-            PbftCompaction compaction) {
+            PbftCompaction compaction,
+            PeerContact contact) {
         this.core = core;
         this.execution = execution;
-        this.checkpoints = checkpoints;
+
         this.changer = changer;
         this.compaction = compaction;
+        this.contact = contact;
     }
 
     /**
@@ -116,15 +112,21 @@ final class Catchup {
      */
     void tick(boolean waiting, boolean needsCheckpoint) {
         waits = needsCheckpoint;
-        long pause =
-                core.config.beatNanos() * (idle(waiting) ? IDLE_BEATS : Math.min(IDLE_BEATS, core.crowding.factor()));
+
         if (beatAt == Long.MIN_VALUE) {
             beatAt = core.now();
         }
-        if (core.now() - beatAt < pause) {
+        Complaints complaints = changer.complaints();
+        // Counted in ticks, so that a member that is short of CPU sends fewer beats.
+        boolean due = ++ticksSinceBeat * PrimaryMonitor.TICK_NANOS >= core.config.beatNanos();
+        if (!(due && !idle(waiting || complaints != null)) && core.now() - beatAt < core.config.idleBeatNanos()) {
             return;
         }
         beatAt = core.now();
+        ticksSinceBeat = 0;
+        if (complaints != null) {
+            core.out.send(complaints);
+        }
         followTime();
         int asked = nextSource();
         executedAtBeat = execution.executed();
@@ -133,13 +135,9 @@ final class Catchup {
                 core.out.send(node, beat(node == asked));
             }
         }
-        if (!execution.congested() && !core.reserve.usedUp()) {
+        if (core.now() >= fetchAt && !execution.congested() && !core.reserve.usedUp()) {
             fetchBodies();
         }
-    }
-
-    long idleBeatNanos() {
-        return IDLE_BEATS * core.config.beatNanos();
     }
 
     /** {@code waiting}: whether requests wait. */
@@ -179,12 +177,6 @@ final class Catchup {
             }
         }
         return false;
-    }
-
-    /** The highest view that has begun at a correct replica, -1 for none. */
-    long viewOfOthers() {
-        long begun = highestOf(core.quorums.oneCorrect(), Beat::active, Beat::term);
-        return begun == Long.MIN_VALUE ? -1 : begun;
     }
 
     /**
@@ -241,8 +233,7 @@ final class Catchup {
     /** Proposals with a later time than a quorum accepts would wait there, each of them. */
     private void boundTime() {
         List<Long> limits = peers.values().stream()
-                .filter(peer ->
-                        !peer.beat.silent() && core.now() - peer.beatAt < 3 * IDLE_BEATS * core.config.beatNanos())
+                .filter(peer -> !peer.beat.silent() && core.now() - peer.beatAt < 3 * core.config.idleBeatNanos())
                 .map(peer -> peer.beat.time() + core.now() - peer.beatAt)
                 .sorted(Comparator.reverseOrder())
                 .toList();
@@ -250,59 +241,74 @@ final class Catchup {
         core.time.acceptable(limits.size() >= others ? limits.get(others - 1) : Long.MAX_VALUE, core.now());
     }
 
-    /** The replica to ask for decided slots, if none was executed here since the last beat; 0 for none. */
+    /** The replica to ask for decided slots; 0 for none. While slots arrive, none is asked. */
     private int nextSource() {
-        if (execution.executed() != executedAtBeat
-                || core.now() < askAt
-                || execution.congested()
-                || core.reserve.usedUp()) {
-            return 0;
-        }
-        List<Integer> further = new ArrayList<>();
+        Set<Integer> further = new TreeSet<>();
         peers.forEach((node, peer) -> {
             if (peer.beat.index() > execution.executed()) {
                 further.add(node);
             }
         });
-        if (further.isEmpty()) {
-            askPause = 0;
+        CommitCertificate next = nextDecision();
+        if (further.isEmpty() && next != null) {
+            // The beats of an idle group are rare.
+            next.commits().stream()
+                    .map(Statement::signer)
+                    .filter(node -> node != core.self)
+                    .forEach(further::add);
+        }
+        if (further.isEmpty() || execution.executed() != executedAtBeat) {
+            waitForAnswer(0);
+        }
+        if (core.now() < askAt || execution.congested() || core.reserve.usedUp()) {
             return 0;
         }
-        waitForAnswer();
-        return further.get(sources++ % further.size());
+        waitForAnswer(Math.min(2 * askPause, core.config.requestNanos() / 2));
+        return List.copyOf(further).get(sources++ % further.size());
+    }
+
+    /** Not null only while the batch of that slot is missing. */
+    private @Nullable CommitCertificate nextDecision() {
+        Slot next = core.slots.find(execution.executed() + 1);
+        return next == null ? null : next.decided();
+    }
+
+    /** An answer that was under way on the last connection is lost. */
+    void connected() {
+        askAt = Long.MIN_VALUE;
     }
 
     /** An answer of a megabyte takes a while. Asking others meanwhile would only fill the links. */
-    private void waitForAnswer() {
-        askPause = Math.min(askPause + core.config.beatNanos(), core.config.requestNanos() / 2);
+    private void waitForAnswer(long nanos) {
+        askPause = Math.max(nanos, core.config.requestNanos() / 8);
         askAt = core.now() + askPause;
     }
 
+    /** Asks one member for the batches that a view change needs. Decided slots come as DECIDED. */
     private void fetchBodies() {
-        int left = FETCHES_AT_ONCE;
+        List<Fetch> missing = new ArrayList<>();
         for (Slot slot : core.slots.all()) {
             if (slot.index() > execution.handed() && slot.index() <= execution.durable()) {
                 continue; // the replay will find its batch in the log
             }
-            CommitCertificate decided = slot.index() > execution.executed() ? slot.decided() : null;
             Statement proposal = slot.proposalOf(core.view.number());
-            if (decided != null && slot.body(decided.digest()) == null && left-- > 0) {
-                core.out.send(new Fetch(slot.index(), decided.digest()));
-            } else if (proposal != null && !slot.has(proposal.digest()) && left-- > 0) {
-                core.out.send(new Fetch(slot.index(), proposal.digest()));
+            if (proposal != null && !slot.has(proposal.digest())) {
+                missing.add(new Fetch(slot.index(), proposal.digest()));
             }
-            for (Hash missing : slot.missing()) {
-                if (left-- > 0) {
-                    core.out.send(new Fetch(slot.index(), missing));
-                }
-            }
+            slot.missing().forEach(digest -> missing.add(new Fetch(slot.index(), digest)));
+        }
+        List<Integer> heard = peers.keySet().stream().filter(contact::hears).toList();
+        if (!missing.isEmpty() && !heard.isEmpty()) {
+            int source = heard.get(fetchSources++ % heard.size());
+            missing.stream().limit(FETCHES_AT_ONCE).forEach(fetch -> core.out.send(source, fetch));
+            fetchAt = core.now() + core.config.requestNanos() / 8;
         }
     }
 
     void received(int sender, Beat beat) {
-        boolean first = !peers.containsKey(sender);
+
         Peer peer = peers.computeIfAbsent(sender, s -> new Peer(beat, core.now() - core.config.beatNanos()));
-        Beat before = peer.beat;
+
         peer.beat = beat;
         peer.beatAt = core.now();
         changer.reported(sender, beat.silent(), beat.active());
@@ -312,25 +318,13 @@ final class Catchup {
         if (beat.asks()) {
             serve(sender, peer, beat.index() + 1);
         }
-        if (first || core.view.silent() || tooSoon(peer.answeredAt) || mayBeQueued(peer)) {
-            return;
-        }
-        peer.answeredAt = core.now();
-        aboutViews(sender, beat);
-        aboutCheckpoints(sender, beat, before);
-        if (before.index() == beat.index()
-                && before.term() == beat.term()
-                && beat.active()
-                && core.view.active()
-                && beat.term() == core.view.number()) {
-            repeat(sender, peer.repeatAt, beat.index());
-        }
     }
 
-    /** Whether a correct replica is far ahead. Then the requests that wait here may be executed already. */
+    /** Whether others have executed slots that this replica lacks. The requests that wait here may be among them. */
     boolean behind() {
         long near = execution.executed() + core.config.open();
-        return peers.values().stream().filter(p -> p.beat.index() > near).count() >= core.quorums.oneCorrect();
+        return nextDecision() != null
+                || peers.values().stream().filter(p -> p.beat.index() > near).count() >= core.quorums.oneCorrect();
     }
 
     /** An answer can be 1,000 times as long as a beat, so frequent beats do not get more answers. */
@@ -338,77 +332,9 @@ final class Catchup {
         return core.now() - before < core.config.beatNanos() / 2;
     }
 
-    /** On a crowded node, what a beat shows as missing usually waits in a queue. Sending it again lengthens that. */
-    private boolean mayBeQueued(Peer peer) {
-        int factor = core.crowding.factor();
-        return factor > 1 && core.now() - peer.answeredAt < factor * core.config.forwardAfterNanos();
-    }
-
-    private void aboutViews(int sender, Beat beat) {
-        long number = core.view.number();
-        boolean behind = beat.term() < number || (beat.term() == number && !beat.active());
-        NewView begun = changer.begun();
-        ViewChange leaving = changer.leaving();
-        if (behind && core.view.active() && begun != null) {
-            core.out.sendAfterSync(sender, begun);
-        } else if (behind && leaving != null) {
-            core.out.sendAfterSync(sender, leaving);
-        }
-    }
-
-    private void aboutCheckpoints(int sender, Beat beat, Beat before) {
-        CheckpointCertificate stable = checkpoints.stable();
-        if (stable != null && beat.stable() < stable.index()) {
-            if (beat.index() >= stable.index()) {
-                core.out.send(sender, new Stable(stable));
-            }
-        } else if (beat.stable() == before.stable()) {
-            for (Checkpoint own : checkpoints.ownAbove(beat.stable())) {
-                core.out.sendAfterSync(sender, own);
-            }
-        }
-    }
-
-    /** Sends the proposals and votes of this replica for slots after {@code index} again, if they are overdue. */
-    private void repeat(int to, SortedMap<Long, Long> due, long index) {
-        long view = core.view.number();
-        // A Byzantine replica may always report the same index.
-        due.headMap(Math.max(index, core.slots.low()) + 1).clear();
-        for (Slot slot : core.slots.above(index, SLOTS_AT_ONCE)) {
-            long at = due.computeIfAbsent(slot.index(), i -> core.now() + repeatAfter());
-            if (core.now() < at) {
-                continue;
-            }
-            due.put(slot.index(), core.now() + repeatAfter());
-            Statement proposal = slot.proposalOf(view);
-            Batch batch = proposal == null ? null : slot.body(proposal.digest());
-            if (proposal != null
-                    && batch != null
-                    && proposal.signer() == core.self
-                    && slot.preparesFor(proposal).stream().noneMatch(prepare -> prepare.signer() == to)
-                    && core.maySend(to, proposal.digest(), batch)) {
-                core.out.sendAfterSync(to, new PrePrepare(proposal, batch));
-            }
-            repeat(to, slot.ownPrepare(), view);
-            repeat(to, slot.ownCommit(), view);
-        }
-    }
-
-    /** Long enough for an agreement and the next beat. */
-    private long repeatAfter() {
-        return Math.min(2 * core.agreementNanos, core.config.requestNanos() / 2);
-    }
-
-    private void repeat(int to, @Nullable Statement own, long view) {
-        if (own != null && own.view() == view) {
-            core.out.sendAfterSync(to, new Vote(own));
-        }
-    }
-
     /** Asks for the next slots at once if those in {@code message} were useful. */
     void received(int sender, Decided message, boolean moved) {
         if (moved && message.more()) {
-            waitForAnswer();
             core.out.send(sender, beat(true));
         }
     }
@@ -426,10 +352,10 @@ final class Catchup {
         if (from > last || from < 1 || serving != null || !core.answersTo(to).any(core.now())) {
             return;
         }
-        if (from != peer.servedNext && tooSoon(peer.servedAt)) {
+        if (from < peer.servedNext && tooSoon(peer.servedAt)) {
             return;
         }
-        peer.servedNext = 0;
+        peer.servedNext = Long.MAX_VALUE;
         peer.servedAt = core.now();
         serving = new CatchupRead(to, peer);
         long end = Math.min(last, from + SLOTS_AT_ONCE - 1);
@@ -467,9 +393,7 @@ final class Catchup {
                 return;
             }
             CommitCertificate certificate = certificate(certificates.get(i));
-            if (!core.copies.take(under.to, certificate.digest(), entry.size(), core.now())) {
-                return;
-            }
+
             boolean more = i == both - 1 && entry.index() < execution.durable();
             core.answersTo(under.to).use(entry.size());
             core.out.send(under.to, new Decided(certificate, entry.batch(), more));

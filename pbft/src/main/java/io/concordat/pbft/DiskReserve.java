@@ -6,6 +6,7 @@ import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.Offer;
 import io.concordat.pbft.PbftMessage.PrePrepare;
+import io.concordat.protocol.Message;
 
 /**
  * What a replica still takes while free space is below {@code disk.reserve}.
@@ -22,15 +23,14 @@ final class DiskReserve {
     private final int members;
     private boolean full;
     private long used;
-    private long resumedAt = Long.MIN_VALUE;
 
     DiskReserve(int members) {
         this.members = members;
     }
 
-    void diskSpace(boolean nowFull, long now) {
+    void diskSpace(boolean nowFull) {
         if (!nowFull) {
-            resumedAt = usedUp() ? now : resumedAt;
+
             used = 0;
         }
         full = nowFull;
@@ -55,16 +55,11 @@ final class DiskReserve {
         return !full || (!usedUp() && bundle.kind() != Bundle.Kind.COMMANDS && bundle.kind() != Bundle.Kind.OPEN);
     }
 
-    boolean admits(PbftMessage message) {
+    boolean admits(Message message) {
         if (message instanceof Forward forward) {
             return admits(forward.bundle());
         }
         boolean batch = message instanceof PrePrepare || message instanceof Decided || message instanceof Body;
         return batch ? !usedUp() : !(full && message instanceof Offer);
-    }
-
-    /** The primary is not suspected for the time in which this replica dropped its proposals. */
-    long waitingSince(long since) {
-        return usedUp() ? Long.MAX_VALUE : Math.max(since, resumedAt);
     }
 }

@@ -86,10 +86,7 @@ final class ExecutedBatches {
         reading.merge(member, -1, Integer::sum);
         for (LogEntry entry : entries) {
             core.answersTo(member).use(entry.size());
-            Hash digest = entry.batch().digest(core.context);
-            if (core.copies.take(member, digest, entry.size(), core.now())) {
-                core.out.send(member, new Body(entry.batch(), digest));
-            }
+            core.out.send(member, new Body(entry.batch(), entry.batch().digest(core.context)));
         }
         return true;
     }

@@ -4,46 +4,39 @@ import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Hash;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Bundles that other replicas have forwarded to this primary. Each replica has a rate limit, because it could
  * forward any old bundle again, which costs a slot and space on all disks.
  */
 final class Forwarded {
-    /** Per second and replica. Correct replicas use half of it, so that none of their bundles is dropped. */
+    /** Per second and replica, unless the settings let a correct replica forward more. */
     static final long MAX_BYTES = 1 << 20;
-
-    private static final int MAX_EXECUTED = 4_096;
 
     private final PbftCore core;
     private final Map<Hash, Bundle> waiting = new LinkedHashMap<>();
     private long waitingBytes;
     private final SortedMap<Integer, Allowance> allowances = new TreeMap<>();
-    /** When the last bundles were executed. */
-    private final Map<Hash, Execution> executed = new LinkedHashMap<>();
-
-    private record Execution(long at, Set<Integer> ignored) {}
+    private final long perSecond;
 
     Forwarded(PbftCore core) {
         this.core = core;
+        long rounds = Math.max(1, 1_000_000_000 / core.config.forwardNanos());
+        this.perSecond = Math.max(MAX_BYTES, rounds * core.config.roundBytes());
     }
 
     /** Takes a bundle for one of the next batches. */
     void received(int sender, Bundle bundle) {
         Hash digest = bundle.digest();
-        Allowance allowance = allowances.computeIfAbsent(sender, s -> new Allowance(MAX_BYTES));
-        // Half of the time for which others do not forward an executed bundle (see PendingRequests.ignored).
-        boolean settled = executedWithin(digest, core.config.forwardAfterNanos() / 2);
+        Allowance allowance = allowances.computeIfAbsent(sender, s -> new Allowance(perSecond));
+        // A backup that waits for an older decision again has no stored reply, or runs release 0.3: it needs a slot.
+        boolean settled = core.decided.after(bundle, core.now() - core.config.requestNanos() / 16);
         if (settled
-                || mayBeLate(sender, bundle)
                 || waiting.containsKey(digest)
                 || !allowance.take(bundle.encoded().length(), core.now())) {
             return;
@@ -51,25 +44,9 @@ final class Forwarded {
         waiting.put(digest, bundle);
         waitingBytes += bundle.encoded().length();
         // A backup does not propose them, and they must not fill its heap.
-        while (waitingBytes > core.quorums.size() * MAX_BYTES) {
+        while (waitingBytes > core.quorums.size() * Math.max(MAX_BYTES, core.config.roundBytes())) {
             remove(waiting.keySet().iterator().next());
         }
-    }
-
-    /**
-     * A large bundle can wait in a queue until long after its execution. So each replica's first copy since then is
-     * ignored. One whose client really asks again sends the next before its timeout.
-     */
-    private boolean mayBeLate(int sender, Bundle bundle) {
-        Execution known = executed.get(bundle.digest());
-        return known != null
-                && PendingRequests.isLarge(bundle)
-                && known.ignored().add(sender);
-    }
-
-    boolean executedWithin(Hash digest, long nanos) {
-        Execution known = executed.get(digest);
-        return known != null && core.now() - known.at() < nanos;
     }
 
     private void remove(Hash digest) {
@@ -99,19 +76,8 @@ final class Forwarded {
         return all;
     }
 
-    void executed(Batch batch) {
-        for (Bundle bundle : batch.bundles()) {
-            Hash digest = bundle.digest();
-            remove(digest);
-            executed.remove(digest);
-            executed.put(
-                    digest,
-                    new Execution(
-                            core.now(), PendingRequests.isLarge(bundle) ? new TreeSet<>() : Collections.emptySet()));
-        }
-        while (executed.size() > MAX_EXECUTED) {
-            executed.remove(executed.keySet().iterator().next());
-        }
+    void decided(Batch batch) {
+        batch.bundles().forEach(bundle -> remove(bundle.digest()));
     }
 
     void clear() {

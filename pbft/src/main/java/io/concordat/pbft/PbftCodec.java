@@ -28,6 +28,8 @@ import io.concordat.pbft.PbftMessage.StateReply;
 import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.internal.Complaints.Complaint;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -46,7 +48,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
     private static final int MAX_BODY = 64 << 10;
 
     @Override
-    public PbftMessage decode(Input from) throws MalformedException, BadSignatureException {
+    public Message decode(Input from) throws MalformedException, BadSignatureException {
         // A signature of one epoch is not valid in another.
         require(
                 checks == null || checks.signatureContext().context().equals(from.context()),
@@ -55,7 +57,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         require(from.index() >= 0 && from.index() <= Statement.MAX, "an index in 0..2^62");
         require(from.body().length() <= MAX_BODY, "a body of at most " + MAX_BODY + " bytes");
         ByteReader in = new ByteReader(from.body());
-        PbftMessage message = decode(from, in);
+        Message message = from.kind() == Complaints.KIND ? complaints(from, in) : decode(from, in);
         in.end();
         require(
                 message.term() == from.term() && message.index() == from.index(),
@@ -117,6 +119,16 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
             case STATE_REPLY -> stateReply(from, in);
             case OFFER -> new Offer(certificate(in), SnapshotId.decode(in));
         };
+    }
+
+    private Complaints complaints(Input from, ByteReader in) throws MalformedException, BadSignatureException {
+        Complaints message = Complaints.decode(from.term(), in);
+        verify(c -> {
+            require(c.config(from.limits()).complains(), "no COMPLAINT below revision " + Complaints.SINCE_REVISION);
+            requireValid(ComplaintTally.validate(message, c.quorums()));
+            c.check(message);
+        });
+        return message;
     }
 
     private PbftMessage prePrepare(Input from, ByteReader in) throws MalformedException, BadSignatureException {
@@ -224,11 +236,23 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         }
 
         void check(Statement statement) throws BadSignatureException {
-            @Nullable Bytes key = signatureContext.memberKey().apply(statement.signer());
-            Bytes signed = statement.signedBytes(signatureContext.context());
-            if (key == null || !signatureContext.verifier().verify(key, signed, statement.signature())) {
+            if (!valid(statement.signer(), statement.signedBytes(signatureContext.context()), statement.signature())) {
                 throw new BadSignatureException(statement.toString());
             }
+        }
+
+        void check(Complaints message) throws BadSignatureException {
+            for (Complaint each : message.complaints()) {
+                Bytes signed = Complaint.signedBytes(signatureContext.context(), message.term(), each.signer());
+                if (!valid(each.signer(), signed, each.signature())) {
+                    throw new BadSignatureException(message.toString());
+                }
+            }
+        }
+
+        private boolean valid(int signer, Bytes signed, Bytes signature) {
+            @Nullable Bytes key = signatureContext.memberKey().apply(signer);
+            return key != null && signatureContext.verifier().verify(key, signed, signature);
         }
 
         void check(Iterable<Statement> statements) throws BadSignatureException {

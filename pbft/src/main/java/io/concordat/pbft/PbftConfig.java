@@ -1,35 +1,41 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.LocalOverrides;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.ProtocolStart;
 
 /**
  * Timeouts and sizes, from the settings of the group. Durations are in nanoseconds.
  *
  * @param firstIndex the first entry of the epoch, which counts as a stable checkpoint without proof
- * @param requestNanos how long a request may wait for its execution before the primary is suspected
- * @param longestNanos the upper bound of that timeout, which doubles with every failed view
+ * @param complains whether the revision has the COMPLAINT message
+ * @param requestNanos T, the patience of {@link PrimaryMonitor} in a calm group
+ * @param longestNanos the longest that its timer runs in real time
  * @param beatNanos between two beats while requests wait
  * @param checkpointEvery slots between checkpoints
  * @param window slots above the stable checkpoint that may be agreed on
  * @param open proposals of a primary that may be in flight
+ * @param roundBytes the most that a backup watches at once, see {@link PendingRequests}
  * @param readBytes bytes of log that are read at once for the state machine
  * @param trailingBytes log kept before the newest snapshot, for replicas that lag behind
  */
 record PbftConfig(
         long firstIndex,
+        boolean complains,
         long requestNanos,
         long longestNanos,
         long beatNanos,
         int checkpointEvery,
         int window,
         int open,
+        int roundBytes,
         int readBytes,
         long trailingBytes) {
     /** Bounds the timeout, so that a healed group does not wait for minutes (Besu's rounds grew to 4,096 s). */
@@ -42,6 +48,8 @@ record PbftConfig(
     private static final int DOUBLINGS_TO_BOUND = 9;
 
     private static final long BEAT_NANOS = 100_000_000;
+    private static final int IDLE_BEATS = 5;
+
     /** The window is twice as large and must have room for the open proposals. */
     private static final int MIN_CHECKPOINT_EVERY = 8;
 
@@ -55,12 +63,14 @@ record PbftConfig(
         long request = LocalOverrides.applied(settings).durationNanos("pbft.request-timeout", "2s");
         return new PbftConfig(
                 ProtocolStart.firstIndex(settings),
+                EpochSettings.decode(settings).revision() >= Complaints.SINCE_REVISION,
                 request,
                 Math.max(LEAST_BOUND_NANOS, request << MAX_DOUBLINGS),
                 Math.min(BEAT_NANOS, request / 4),
                 every,
                 2 * every,
                 OPEN,
+                Math.max(limits.batchBytes() / 2, limits.bundleBytes()),
                 (int) Math.min(2L * limits.batchBytes() + (64 << 10), 1 << 30),
                 settings.bytes("snapshot.trailing-log", "256MiB"));
     }
@@ -96,9 +106,9 @@ record PbftConfig(
         }
     }
 
-    /** How long a request may wait after {@code failed} views in a row without progress. */
-    long requestTimeout(int failed) {
-        return Math.min(longestNanos, requestNanos << Math.min(failed, DOUBLINGS_TO_BOUND));
+    /** T, doubled so many times. */
+    long requestTimeout(int doublings) {
+        return Math.min(longestNanos, requestNanos << Math.min(doublings, DOUBLINGS_TO_BOUND));
     }
 
     /** The log is not kept for a replica that has been silent for longer. It gets a snapshot when it returns. */
@@ -121,13 +131,18 @@ record PbftConfig(
         return 10 * requestNanos;
     }
 
-    /** A request that waits this long is forwarded to the primary, which may not have received it. */
-    long forwardAfterNanos() {
-        return requestNanos / 8;
+    /** A round of requests that waits this long is forwarded to the primary, which may not have received it. */
+    long forwardNanos() {
+        return requestNanos / 4;
     }
 
-    /** A request is forwarded once more, because the first message may be lost. */
-    long forwardAgainNanos() {
-        return requestNanos / 2;
+    /** Between two beats of a member that is idle, or too busy for more. */
+    long idleBeatNanos() {
+        return IDLE_BEATS * beatNanos;
+    }
+
+    /** How long a complaint counts. Its signer repeats it with each beat. */
+    long complaintNanos() {
+        return Math.max(requestNanos / 4, idleBeatNanos() + beatNanos);
     }
 }

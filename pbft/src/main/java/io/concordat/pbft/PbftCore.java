@@ -1,12 +1,12 @@
 package io.concordat.pbft;
 
-import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.ProtocolStart;
@@ -39,14 +39,11 @@ final class PbftCore {
     final ClusterTime time;
     final SlotWindow slots;
     final DiskReserve reserve;
-    final Crowding crowding;
-    final LargeCopies copies;
+    final DecidedBundles decided = new DecidedBundles();
     private final boolean handedOver;
     private final SortedSet<String> evidence = new TreeSet<>();
     private final SortedSet<Integer> provenByzantine = new TreeSet<>();
     private final SortedMap<Integer, Allowance> answers = new TreeMap<>();
-    /** How long an agreement takes here, as a moving average. */
-    long agreementNanos;
 
     private long now = Long.MIN_VALUE; // a monotonic clock may be negative
 
@@ -68,8 +65,7 @@ final class PbftCore {
         this.time = new ClusterTime(start.lastProposedNanos(), 0);
         this.slots = new SlotWindow(config.window(), config.firstIndex());
         this.reserve = new DiskReserve(quorums.size());
-        this.crowding = new Crowding(config.requestNanos());
-        this.copies = new LargeCopies(config.requestNanos());
+
         config.requireFrames(quorums, limits);
         if (start.hardState().vote() == self) {
             view.retire();
@@ -100,6 +96,12 @@ final class PbftCore {
         return guard.sign(phase, ofView, index, digest);
     }
 
+    /** As {@link #sign}, for a complaint about the primary of {@code ofView}. */
+    Complaints complain(long ofView) {
+        Invariant.check(!view.silent(), "a complaint by a replica that has lost its state");
+        return guard.complain(ofView);
+    }
+
     /** Reports why a message is dropped, if {@code error} is a reason. Returns whether it is. */
     boolean drops(int sender, @Nullable String error) {
         if (error == null) {
@@ -114,14 +116,6 @@ final class PbftCore {
      */
     Allowance answersTo(int member) {
         return answers.computeIfAbsent(member, m -> new Allowance(ANSWERS_PER_SECOND));
-    }
-
-    /** Whether a batch that {@code member} lacks may be sent to it now. If so, it counts as sent. */
-    boolean maySend(int member, Hash digest, Batch batch) {
-        Allowance allowance = answersTo(member);
-        return allowance.any(now)
-                && copies.take(member, digest, batch.size(), now)
-                && allowance.take(batch.size(), now);
     }
 
     /** Whether {@code member} has signed two contradicting statements since this replica started. */

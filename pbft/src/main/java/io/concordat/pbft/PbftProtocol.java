@@ -15,10 +15,14 @@ import io.concordat.pbft.PbftMessage.StateReply;
 import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.PendingRequests.PrimaryLatencyMonitor;
+import io.concordat.pbft.PrimaryMonitor.Awaited;
+import io.concordat.pbft.PrimaryMonitor.Observation;
+import io.concordat.pbft.PrimaryMonitor.Standing;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -27,8 +31,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotRequests;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of PBFT (Castro and Liskov, OSDI'99, with signed messages) as a pure function of its inputs: a step takes
@@ -36,49 +39,49 @@ import java.util.TreeMap;
  * of its replica.
  */
 public final class PbftProtocol implements Protocol {
-    /** A connection can also be reset while its process runs. This is the time to reconnect. */
-    private static final long RESET_GRACE_NANOS = 50_000_000;
 
     private final PbftCore core;
     private final long epoch;
     private final Forwarded forwarded;
     private final PendingRequests requests;
-    private final PrimaryLatencyMonitor pace;
+    private final PrimaryMonitor monitor;
     private final SlotExecution execution;
     private final Agreement agreement;
     private final Checkpoints checkpoints;
     private final ViewChanger changer;
     private final Catchup catchup;
+    private final Retransmission retransmission;
     private final PeerContact contact;
     private final PbftStateLossRecovery recovery;
     private final PbftCompaction compaction;
     private final StateTransfer transfer;
     private final SnapshotRequests snapshotRequests;
-    private final LateVoteFilter lateVotes;
-    private final StartGrace grace;
-    private final HashingGrace hashing;
+    private final EnvelopeFilter filter;
     private final ReadBarrier reads;
-    private final SortedMap<Integer, Long> incarnations = new TreeMap<>();
+
     private final Event.Visitor writable = new WhileWritable();
     private final PbftMessage.Visitor fromPeers = new FromPeers();
     private boolean failed;
     private boolean refusesAll;
+    private boolean avoidsLeading;
     private long keptAfter = Long.MAX_VALUE;
     private long executed;
+    private long executedAtTick;
 
     public PbftProtocol(ProtocolStart start) {
         this.epoch = start.members().epoch();
         this.core = new PbftCore(start);
         this.forwarded = new Forwarded(core);
-        this.requests = new PendingRequests(core, forwarded);
-        this.execution = new SlotExecution(core, start, requests);
-        this.pace = new PrimaryLatencyMonitor(core, requests);
-        this.agreement = new Agreement(core, execution, forwarded, pace);
-        this.checkpoints = new Checkpoints(core, execution);
+        this.requests = new PendingRequests(core);
+        this.execution = new SlotExecution(core, start, requests, forwarded);
+        this.monitor = new PrimaryMonitor(core.config);
         this.contact = new PeerContact(core);
-        this.changer = new ViewChanger(core, checkpoints, agreement, contact);
+        this.agreement = new Agreement(core, execution, forwarded, contact);
+        this.checkpoints = new Checkpoints(core, execution);
+        this.changer = new ViewChanger(core, checkpoints, agreement);
         this.compaction = new PbftCompaction(core, checkpoints, start);
-        this.catchup = new Catchup(core, execution, checkpoints, changer, compaction);
+        this.catchup = new Catchup(core, execution, changer, compaction, contact);
+        this.retransmission = new Retransmission(core, execution, checkpoints, changer, contact);
         this.transfer = new StateTransfer(core, execution, checkpoints, compaction);
         this.snapshotRequests = new SnapshotRequests(core.out::add);
         this.recovery = new PbftStateLossRecovery(core, execution, checkpoints, changer, start.random());
@@ -86,10 +89,7 @@ public final class PbftProtocol implements Protocol {
         recovery.start(start.recovery(), PbftRecords.explainsView(start));
         this.executed = execution.executed();
         this.reads = new ReadBarrier(core, execution);
-        this.lateVotes = new LateVoteFilter(core, execution);
-        this.hashing = new HashingGrace(core.config.requestNanos());
-        this.grace =
-                new StartGrace(core, start.tail().index() > start.boundary().index() + 1 || start.snapshot() != null);
+        this.filter = new EnvelopeFilter(core, execution);
     }
 
     @Override
@@ -105,23 +105,85 @@ public final class PbftProtocol implements Protocol {
             announceIntake();
         }
         core.out.announce(role(), core.view.number(), leader());
-        lateVotes.update();
+        filter.update();
         core.out.flush(execution.tail(), effects);
     }
 
     private void announceIntake() {
         if (refusesAll != core.reserve.usedUp()) {
             refusesAll = !refusesAll;
-            requests.clear();
+            dropRequests();
             core.out.add(refusesAll ? new Effect.Intake(Effect.Proposals.NO_SPACE, 0) : Effect.Intake.OPEN);
         }
+    }
+
+    private void dropRequests() {
+        requests.clear();
+        forwarded.clear();
+    }
+
+    /** The one timer: it forwards the oldest requests, and makes this replica complain. */
+    private void watchPrimary() {
+        long round = changer.newViewDue() ? 0 : requests.round();
+        int primary = core.view.primary();
+        Awaited ofView = round == 0 ? Awaited.NOTHING : Awaited.ROUND;
+        boolean idle = requests.watchesRequests() && !agreement.inFlight() && execution.executed() == executedAtTick;
+        executedAtTick = execution.executed();
+        String suspicion = monitor.tick(
+                core.now(),
+                new Observation(
+                        core.view.number(),
+                        primary,
+                        changer.newViewDue() ? Awaited.NEW_VIEW : ofView,
+                        round,
+                        standing(),
+                        idle && core.view.active(),
+                        contact.heardAt(primary),
+                        changer.fault()));
+        int proposer = core.view.active() ? primary : contact.primaryOfOthers();
+        if (monitor.takeForward() && proposer != 0 && proposer != core.self) {
+            requests.forward(proposer);
+        }
+        String unfit = unfitToLead();
+        if (unfit == null) {
+            changer.tick(suspicion);
+        } else {
+            changer.giveUp("its primary, node " + core.self + ", " + unfit);
+        }
+    }
+
+    private Standing standing() {
+        if (contact.isolated()) {
+            return Standing.ISOLATED;
+        }
+        boolean windowFull = core.view.active() && !core.slots.inWindow(execution.executed() + 1);
+        return windowFull || catchup.behind() || execution.congested() || requests.awaitsNextDeadline()
+                ? Standing.HINDERED
+                : Standing.CURRENT;
+    }
+
+    /** Why this primary gives up its view; null if it does not, or is no primary. */
+    private @Nullable String unfitToLead() {
+        if (!core.view.votes() || core.view.primary() != core.self) {
+            return null;
+        } else if (core.view.retired()) {
+            return "has handed over or restarted";
+        } else if (avoidsLeading) {
+            return "has another state than a quorum";
+        }
+        return contact.executedByOthers() - execution.executed() > core.config.window() ? "is far behind" : null;
+    }
+
+    /** Whether no tick would suspect the primary, as long as no request waits. */
+    private boolean content() {
+        return changer.fault() == null && !monitor.isClosed(core.view.primary()) && unfitToLead() == null;
     }
 
     private void snapshotReady(SnapshotMark mark) {
         if (mark.index() <= execution.handed()) {
             compaction.ready(mark);
         } else if (transfer.ready(mark)) {
-            requests.clear();
+            dropRequests();
         }
     }
 
@@ -130,10 +192,7 @@ public final class PbftProtocol implements Protocol {
         agreement.acceptInTurn();
         if (execution.executed() > executed) {
             executed = execution.executed();
-            pace.executed(executed);
-            if (core.view.active()) {
-                changer.progressed();
-            }
+
             checkpoints.settle();
         }
         if (core.slots.low() > low) {
@@ -187,7 +246,10 @@ public final class PbftProtocol implements Protocol {
                 recovery.lost());
     }
 
-    /** A replica that has left the view alone still executes and answers, and it votes again in the next view. */
+    /**
+     * A replica that does not vote is not ready. Below revision 4 it may have left its view alone, for a long time.
+     * It still executes and answers, and counts as ready, so that it does not hold up a rolling upgrade.
+     */
     @Override
     public int servingLeader() {
         if (!contact.hasQuorum()) {
@@ -196,7 +258,7 @@ public final class PbftProtocol implements Protocol {
         if (core.view.active()) {
             return leader();
         }
-        return contact.primaryOfOthers();
+        return core.config.complains() ? 0 : contact.primaryOfOthers();
     }
 
     @Override
@@ -206,12 +268,12 @@ public final class PbftProtocol implements Protocol {
 
     @Override
     public Relevance relevance() {
-        return lateVotes;
+        return filter;
     }
 
     @Override
     public void avoidLeading(boolean avoids) {
-        changer.avoidLeading(avoids);
+        avoidsLeading = avoids;
     }
 
     @Override
@@ -227,17 +289,22 @@ public final class PbftProtocol implements Protocol {
     @Override
     public long idleNanos() {
         boolean busy = failed || recovery.lost() || snapshotRequests.any() || !catchup.idle(requests.waiting());
-        return busy || catchup.awaited() || reads.anyWaits() || !changer.content() ? 0 : catchup.idleBeatNanos();
+        return busy || catchup.awaited() || reads.anyWaits() || !content() ? 0 : core.config.idleBeatNanos();
     }
 
     @Override
-    public void busyGroups(int groups) {
-        core.crowding.busyGroups(groups);
+    public List<MemberProgress> progressOfVoters() {
+        return contact.progress();
+    }
+
+    @Override
+    public long longestPauseNanos() {
+        return core.config.forwardNanos();
     }
 
     @Override
     public List<Long> quiescentState() {
-        boolean quiescent = core.view.votes() && !core.reserve.usedUp() && changer.content() && !catchup.behind();
+        boolean quiescent = core.view.votes() && !core.reserve.usedUp() && content() && !catchup.behind();
         return quiescent ? List.of(core.view.number(), execution.executed(), core.slots.low()) : List.of();
     }
 
@@ -259,28 +326,13 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.Tick event) {
-            core.crowding.tick(core.now());
+
             boolean silent = core.view.silent();
             recovery.tick();
             if (silent && core.view.votes()) {
                 agreement.resume(changer.begun());
             }
-            boolean behind = catchup.behind();
-            if (!behind) {
-                // Otherwise they may be executed already, and would be ordered again until this replica has caught up.
-                requests.tick(core.view.active() ? core.view.number() : catchup.viewOfOthers());
-            }
-            lateVotes.behind(behind);
-            grace.tick(core.now(), behind);
-            boolean excused = grace.excusedAt() > core.now() - changer.requestTimeout() / 2;
-            // Until the next checkpoint is stable, no primary can propose beyond the window.
-            boolean full = !core.slots.inWindow(execution.executed() + 1);
-            if (pace.tooSlow(execution.executed(), changer.requestTimeout(), full || behind) && !behind && !excused) {
-                changer.suspectSlow();
-            }
-            long since = core.reserve.waitingSince(requests.oldestSince());
-            since = hashing.tick(core.now(), full, since);
-            changer.tick(Math.max(grace.excusedAt(), since));
+            watchPrimary();
             agreement.proposeForwarded();
             transfer.tick();
             boolean snapshotWanted = snapshotRequests.any();
@@ -299,12 +351,14 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.Received event) {
-            if (event.message() instanceof PbftMessage message
-                    && core.quorums.contains(event.sender())
-                    && core.reserve.admits(message)) {
-                grace.heard(event.sender());
-                contact.heard(event.sender());
+            if (!core.quorums.contains(event.sender()) || !core.reserve.admits(event.message())) {
+                return;
+            }
+            contact.heard(event.sender());
+            if (event.message() instanceof PbftMessage message) {
                 message.accept(event.sender(), fromPeers);
+            } else if (event.message() instanceof Complaints complaints) {
+                changer.received(event.sender(), complaints);
             }
         }
 
@@ -366,24 +420,16 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.PeerConnected event) {
-            Long before = incarnations.put(event.node(), event.incarnation());
-            core.copies.reconnected(event.node());
-            if (event.node() != core.view.primary()) {
-                return;
-            }
-            if (before == null || before == event.incarnation()) {
-                changer.unsuspect();
-            } else {
-                // A primary that has restarted proposes nothing more in its view.
-                changer.suspect(core.now() + RESET_GRACE_NANOS);
-            }
+            monitor.connected(event.node());
+            retransmission.connected(event.node());
+            catchup.connected();
         }
 
         @Override
         public void on(Event.PeerUnreachable event) {
             contact.disconnected(event.node());
-            if (event.reset() && event.node() == core.view.primary()) {
-                changer.suspect(core.now() + RESET_GRACE_NANOS);
+            if (event.reset()) {
+                monitor.closed(event.node(), core.now());
             }
         }
 
@@ -430,9 +476,9 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.DiskSpace event) {
-            core.reserve.diskSpace(event.full(), core.now());
+            core.reserve.diskSpace(event.full());
             if (event.full()) {
-                requests.clear();
+                dropRequests();
             }
         }
     }
@@ -467,8 +513,9 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(int sender, Beat message) {
-            contact.received(sender, message);
+            contact.received(sender, message, execution.executed());
             catchup.received(sender, message);
+            retransmission.received(sender, message);
         }
 
         @Override

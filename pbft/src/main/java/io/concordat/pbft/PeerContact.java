@@ -2,13 +2,15 @@ package io.concordat.pbft;
 
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.protocol.MemberProgress;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Which replicas are in contact and how far they have executed. It affects readiness and timeouts, and no vote depends
- * on it. Beats keep it current in an idle group.
+ * Which replicas are in contact and how far they have executed. It affects readiness, timeouts and what is
+ * sent, and no decision depends on it. Beats keep it current in an idle group.
  */
 final class PeerContact {
     /** Six beats of an idle group. */
@@ -17,6 +19,11 @@ final class PeerContact {
     private final PbftCore core;
     private final SortedMap<Integer, Report> reports = new TreeMap<>();
     private final SortedMap<Integer, Long> heardAt = new TreeMap<>();
+    /** From the last beat. It outlives the connection. */
+    private final SortedMap<Integer, Position> positions = new TreeMap<>();
+
+    /** {@code lag} is measured when the beat arrives: a fast group decides more than a window between two beats. */
+    private record Position(long executed, long lag) {}
 
     /** {@code view} is -1 during a view change. */
     private record Report(long at, long view, long executed, boolean votes) {}
@@ -25,8 +32,23 @@ final class PeerContact {
         this.core = core;
     }
 
-    void received(int sender, Beat beat) {
+    /** {@code executed}: the last slot that is executed here. */
+    void received(int sender, Beat beat, long executed) {
         reports.put(sender, new Report(core.now(), beat.active() ? beat.term() : -1, beat.index(), !beat.silent()));
+        positions.put(sender, new Position(beat.index(), executed - beat.index()));
+    }
+
+    /** Whether {@code member} is more than a window behind {@code executed}, so that it would drop a vote. */
+    boolean farBehind(int member, long executed) {
+        Position at = positions.get(member);
+        return at != null && (hears(member) ? at.lag() : executed - at.executed()) > core.config.window();
+    }
+
+    List<MemberProgress> progress() {
+        return positions.entrySet().stream()
+                .filter(each -> hears(each.getKey()))
+                .map(each -> new MemberProgress(each.getKey(), each.getValue().executed()))
+                .toList();
     }
 
     /** A correct primary proposes only a few slots beyond those that are decided. */
@@ -52,9 +74,19 @@ final class PeerContact {
         heardAt.put(sender, core.now());
     }
 
-    boolean heardWithin(int node, long nanos) {
+    long heardAt(int node) {
+        return node == core.self ? core.now() : heardAt.getOrDefault(node, Long.MIN_VALUE);
+    }
+
+    boolean hears(int node) {
         Long at = heardAt.get(node);
-        return at != null && core.now() - at < nanos;
+        return at != null && core.now() - at < CONTACT_NANOS;
+    }
+
+    /** Whether fewer than f+1 others are heard, so that Byzantine members may be the only source of news. */
+    boolean isolated() {
+        int witnesses = Math.min(core.quorums.oneCorrect(), core.quorums.size() - 1);
+        return heardAt.keySet().stream().filter(this::hears).count() < witnesses;
     }
 
     void disconnected(int node) {

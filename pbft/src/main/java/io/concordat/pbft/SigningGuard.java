@@ -6,9 +6,13 @@ import io.concordat.bytes.Hash;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
+import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.internal.Complaints.Complaint;
 import io.concordat.runtime.Invariant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the key of this replica. It refuses to sign two different statements for one phase, view and slot, and to
@@ -23,6 +27,7 @@ final class SigningGuard {
     private final Map<StatementKey, Statement> signed = new LinkedHashMap<>();
     private long leftViewsBelow;
     private long closedUpTo;
+    private @Nullable Complaints complaint;
 
     /** One statement may be signed for each. */
     private record StatementKey(long index, long view, int phase) {}
@@ -49,6 +54,16 @@ final class SigningGuard {
         Statement statement = new Statement(phase, view, index, digest, self, Bytes.EMPTY).sign(signer, context);
         signed(statement);
         return statement;
+    }
+
+    /** A complaint promises nothing, so it contradicts nothing. The last one is kept, because it is sent often. */
+    Complaints complain(long view) {
+        Complaints last = complaint;
+        if (last == null || last.term() != view) {
+            last = new Complaints(view, List.of(Complaint.sign(signer, context, view, self)));
+            complaint = last;
+        }
+        return last;
     }
 
     /** Whether another digest was signed for this checkpoint, by an incarnation that had another state. */

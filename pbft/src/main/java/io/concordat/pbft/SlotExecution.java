@@ -31,6 +31,7 @@ final class SlotExecution {
     final ExecutedBatches batches;
     private final PbftCore core;
     private final PendingRequests requests;
+    private final Forwarded forwarded;
     private final SortedMap<Long, Hash> chains = new TreeMap<>();
     private final Deque<Written> written = new ArrayDeque<>();
     private final Deque<Ready> ready = new ArrayDeque<>();
@@ -58,9 +59,10 @@ final class SlotExecution {
     /** An entry that may be executed after write {@code after} is done. */
     private record Ready(LogEntry entry, long after) {}
 
-    SlotExecution(PbftCore core, ProtocolStart start, PendingRequests requests) {
+    SlotExecution(PbftCore core, ProtocolStart start, PendingRequests requests, Forwarded forwarded) {
         this.core = core;
         this.requests = requests;
+        this.forwarded = forwarded;
         this.batches = new ExecutedBatches(core);
         this.tail = start.tail();
         this.replayTo = tail.index();
@@ -131,7 +133,9 @@ final class SlotExecution {
         ready.addLast(new Ready(entry, Math.max(restartedBy, slot == null ? 0 : slot.durableAfter(certificate))));
         note(tail.index(), hash);
         core.time.agreed(batch.proposedNanos(), core.now());
-        requests.executed(batch);
+        core.decided.add(batch, core.now());
+        requests.decided(batch);
+        forwarded.decided(batch);
     }
 
     /** The last slot that was handed to the state machine. */
@@ -197,6 +201,7 @@ final class SlotExecution {
 
     void applied(long index) {
         applied = Math.max(applied, index);
+        core.decided.applied(index);
         while (!backlog.isEmpty() && backlog.firstKey() <= applied) {
             backlogBytes -= backlog.pollFirstEntry().getValue();
         }

@@ -8,6 +8,7 @@ import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.ViewChangeRules.Reproposal;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.LogWrite.HardState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,18 +20,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a faulty primary (OSDI'99 §4.4). A replica that sends VIEW-CHANGE votes no more in earlier views. It joins
- * f+1 others that have left the view. With VIEW-CHANGEs of a quorum the new primary sends NEW-VIEW. {@link
+ * Replaces a faulty primary (OSDI'99 §4.4). A replica that suspects its primary complains and goes on voting. With the
+ * complaints of f+1 replicas it passes them on and sends VIEW-CHANGE, after which it votes no more in earlier views. So
+ * correct replicas leave together. With VIEW-CHANGEs of a quorum the new primary sends NEW-VIEW. {@link
  * ViewChangeRules} says what must be proposed again.
  */
 final class ViewChanger {
-    /** A primary that has sent nothing for so many request timeouts is not just busy. */
-    private static final int TIMEOUTS_OF_SILENCE = 3;
-
     private final PbftCore core;
     private final Checkpoints checkpoints;
     private final Agreement agreement;
-    private final PeerContact contact;
+    private final ComplaintTally tally;
     private final SortedMap<Integer, ViewChange> changes = new TreeMap<>();
     private final SortedSet<Integer> silent = new TreeSet<>();
     /** Replicas that lost their state and do not vote again yet. */
@@ -39,17 +38,18 @@ final class ViewChanger {
     private long followAgainAt = Long.MIN_VALUE;
     private @Nullable ViewChange own;
     private @Nullable NewView begun;
-    private int failed;
-    private boolean tooSlow;
-    private boolean avoidsLeading;
-    private long dueSince = Long.MAX_VALUE;
-    private long suspectAt = Long.MAX_VALUE;
+    /** Whether a quorum has left for the view that has not begun here. */
+    private boolean newViewDue;
+    /** Why this replica complains about the primary of its view; null while it does not. */
+    private @Nullable String grievance;
+    /** The complaints with which this replica has left the last view, if it had them. */
+    private @Nullable Complaints endOfLastView;
 
-    ViewChanger(PbftCore core, Checkpoints checkpoints, Agreement agreement, PeerContact contact) {
+    ViewChanger(PbftCore core, Checkpoints checkpoints, Agreement agreement) {
         this.core = core;
         this.checkpoints = checkpoints;
         this.agreement = agreement;
-        this.contact = contact;
+        this.tally = new ComplaintTally(core.quorums, core.config);
     }
 
     /** The NEW-VIEW of the current view; null in the first view and between views. */
@@ -85,49 +85,6 @@ final class ViewChanger {
         agreement.restored(view);
     }
 
-    /** A slot was executed, so the current primary works. */
-    void progressed() {
-        failed = 0;
-    }
-
-    /** How long the primary of this view may let a request wait. */
-    long requestTimeout() {
-        long usual = core.config.requestTimeout(failed);
-        int factor = core.crowding.factor();
-        return factor > 1 && primaryRuns() ? Math.min(core.config.longestNanos(), factor * usual) : usual;
-    }
-
-    private boolean primaryRuns() {
-        int primary = core.view.primary();
-        return primary == core.self || contact.heardWithin(primary, TIMEOUTS_OF_SILENCE * core.config.requestNanos());
-    }
-
-    /** The primary seems to have crashed. The view is left at {@code atNanos}, unless it connects again until then. */
-    void suspect(long atNanos) {
-        suspectAt = Math.min(suspectAt, atNanos);
-        tooSlow = false;
-    }
-
-    /** The primary runs, but is too slow. The view is left at this tick. */
-    void suspectSlow() {
-        suspect(core.now());
-        tooSlow = true;
-    }
-
-    /** Whether no tick would leave the view, as long as no request waits. */
-    boolean content() {
-        return suspectAt == Long.MAX_VALUE && suspicion(Long.MAX_VALUE) == null;
-    }
-
-    /** A primary then leaves its view, and the backups follow it without a timeout. */
-    void avoidLeading(boolean avoids) {
-        avoidsLeading = avoids;
-    }
-
-    void unsuspect() {
-        suspectAt = Long.MAX_VALUE;
-    }
-
     /** A beat of {@code member} says whether it lost its state, and whether its view has begun. */
     void reported(int member, boolean lost, boolean active) {
         if (lost) {
@@ -141,25 +98,91 @@ final class ViewChanger {
         }
     }
 
-    void tick(long oldestRequestSince) {
-        if (core.view.silent()) {
+    boolean newViewDue() {
+        return newViewDue;
+    }
+
+    /** What this replica sends with each beat. One that has left its view keeps complaining about that view. */
+    @Nullable
+    Complaints complaints() {
+        if (!core.config.complains() || core.view.silent()) {
+            return null;
+        } else if (grievance != null) {
+            return core.complain(core.view.number());
+        } else if (leaving() == null) {
+            return null;
+        }
+        return endOfLastView != null ? endOfLastView : core.complain(core.view.number() - 1);
+    }
+
+    /** {@code suspicion}: why the primary is suspected now; null if it is not. */
+    void tick(@Nullable String suspicion) {
+        // A view that no quorum has left for is not judged: PbftStateLossRecovery.firstView relies on it.
+        if (suspicion != null && !core.view.silent() && (core.view.active() || newViewDue)) {
+            complain(suspicion);
+        } else {
+            grievance = null;
+            tally.withdraw(core.self);
+        }
+        if (!core.view.active() && core.view.primary() == core.self) {
+            consider();
+        }
+    }
+
+    private void complain(String suspicion) {
+        if (!core.config.complains()) {
+            // Members of release 0.3 understand no COMPLAINT.
+            giveUp(suspicion);
             return;
         }
-        long now = core.now();
-        if (!core.view.active()) {
-            if ((dueSince != Long.MAX_VALUE && now - dueSince >= requestTimeout()) || hopeless()) {
-                core.out.because("it has not begun in time");
-                leave(core.view.number() + 1);
-            } else if (core.view.primary() == core.self) {
-                consider();
-            }
-        } else {
-            String suspicion = suspicion(oldestRequestSince);
-            if (suspicion != null) {
-                core.out.because(suspicion);
-                leave(core.view.number() + 1);
-            }
+        Complaints complaint = core.complain(core.view.number());
+        if (grievance == null) {
+            core.out.send(complaint);
         }
+        grievance = suspicion;
+        count(complaint);
+    }
+
+    void received(int sender, Complaints message) {
+        boolean relayed = message.complaints().size() < core.quorums.oneCorrect()
+                && !message.signers().contains(sender);
+        String error = relayed ? "it is not sent by its signer" : ComplaintTally.validate(message, core.quorums);
+        if (!core.drops(sender, error) && message.term() >= core.view.number() && !core.view.silent()) {
+            count(message);
+        }
+    }
+
+    private void count(Complaints message) {
+        Complaints proof = tally.add(message, core.now());
+        if (proof != null) {
+            // Others may have seen fewer: a Byzantine replica may complain only to this one.
+            core.out.send(proof);
+            core.out.because(
+                    grievance != null ? grievance : "nodes " + proof.signers() + " complain about its primary");
+            leave(proof.term() + 1);
+            endOfLastView = core.view.number() == proof.term() + 1 ? proof : null;
+        }
+    }
+
+    /** Leaves the view without other complaints. If this is the primary, the backups follow it without a timeout. */
+    void giveUp(String why) {
+        core.out.because(why);
+        leave(core.view.number() + 1);
+    }
+
+    /** What disqualifies the primary without any wait, as the rest of a sentence; null for nothing. */
+    @Nullable
+    String fault() {
+        if (core.provenByzantine(core.view.primary())) {
+            return "is proved Byzantine"; // it may be just fast enough to cause no timeout
+        } else if (abandoned()) {
+            return "has left it";
+        } else if (silent.contains(core.view.primary())) {
+            return "has lost its state";
+        }
+        return core.view.active() && lacksVoters()
+                ? "has too few voters: some have left, others lost their state"
+                : null;
     }
 
     /** Whether the primary itself has sent a VIEW-CHANGE for a later view. */
@@ -181,37 +204,6 @@ final class ViewChanger {
                 .filter(change -> change.view() > core.view.number() && !silent.contains(change.signer()))
                 .count();
         return left > 0 && core.quorums.size() - left - silent.size() < core.quorums.quorum();
-    }
-
-    /** Why this replica gives up the primary; null if it does not. */
-    private @Nullable String suspicion(long oldestRequestSince) {
-        String primary = "its primary, node " + core.view.primary() + ", ";
-        if (core.view.retired()) {
-            return primary + "has handed over or restarted";
-        } else if (avoidsLeading && core.view.primary() == core.self) {
-            return primary + "has another state than a quorum";
-        } else if (core.provenByzantine(core.view.primary())) {
-            return primary + "is proved Byzantine"; // it may be just fast enough to cause no timeout
-        } else if (abandoned()) {
-            return primary + "has left it";
-        } else if (lacksVoters()) {
-            return "too few members vote in it: some have left it, and others have lost their state";
-        } else if (core.now() >= suspectAt) {
-            return tooSlow
-                    ? primary + "orders requests too slowly"
-                    : "the connection to " + primary + "was closed, or that node has restarted";
-        }
-        return oldestRequestSince != Long.MAX_VALUE && core.now() - oldestRequestSince > requestTimeout()
-                ? primary + "let a request wait for " + requestTimeout() / 1_000_000 + " ms"
-                : null;
-    }
-
-    /**
-     * Whether a quorum has left for a view that cannot begin, because its primary lost its state. The next view is
-     * tried at once, and the timeout does not double.
-     */
-    private boolean hopeless() {
-        return dueSince != Long.MAX_VALUE && silent.contains(core.view.primary());
     }
 
     /** This replica recovered from a loss of its state and votes from view {@code first} on. */
@@ -245,14 +237,11 @@ final class ViewChanger {
 
     /** Stops voting permanently in all views before {@code next}. */
     private void leave(long next) {
-        if (!hopeless()) {
-            failed++;
-        }
-        suspectAt = Long.MAX_VALUE;
-        dueSince = Long.MAX_VALUE;
+        newViewDue = false;
+        grievance = null;
+        endOfLastView = null;
         begun = null;
         core.view.leaveFor(next);
-        core.copies.primaryLeft();
         List<PreparedCertificate> prepared = new ArrayList<>();
         for (Slot slot : core.slots.all()) {
             PreparedCertificate certificate = slot.prepared();
@@ -280,18 +269,10 @@ final class ViewChanger {
             return;
         }
         long view = message.statement().view();
-        if (view < core.view.number()) {
+        if (view < core.view.number() || (view == core.view.number() && core.view.active())) {
             return;
         }
-        if (view == core.view.number() && core.view.active()) {
-            NewView proof = begun;
-            if (proof != null
-                    && core.answersTo(sender).take(proof.payload().get(0).length(), core.now())) {
-                // The NEW-VIEW may be this replica's own and not durable yet.
-                core.out.sendAfterSync(sender, proof);
-            }
-            return;
-        }
+        silent.remove(signer);
         ViewChange before = changes.get(signer);
         if (before != null && before.statement().contradicts(message.statement())) {
             core.evidence(before.statement(), message.statement());
@@ -321,10 +302,10 @@ final class ViewChanger {
         if (core.view.active()) {
             return;
         }
-        if (dueSince == Long.MAX_VALUE && leftFor(core.view.number()) >= core.quorums.quorum()) {
+        if (leftFor(core.view.number()) >= core.quorums.quorum()) {
             // A NEW-VIEW is due only when a quorum has left, so a replica alone does not run ahead of the others. Those
             // in later views count too: otherwise two replicas could wait here for ever for a third one.
-            dueSince = core.now();
+            newViewDue = true;
         }
         if (core.view.primary() == core.self) {
             // A Byzantine replica may name a batch that no replica has. A view that proposes it would be stuck.
@@ -384,8 +365,8 @@ final class ViewChanger {
     private void enter(NewView message) {
         long view = message.statement().view();
         begun = message;
-        dueSince = Long.MAX_VALUE;
-        suspectAt = Long.MAX_VALUE;
+        newViewDue = false;
+        grievance = null;
         core.guard.entered(view);
         core.view.enter(view, core.now());
         followAgainAt = core.now() + core.config.returnNanos();

@@ -10,7 +10,8 @@
  *   |           |<==== COMMIT of 2f+1 replicas, to all replicas ==>|  commit: the batch is decided
  *   |<----------|--------------------|--------------|--------------|  f+1 equal replies
  *
- * request timeout:  VIEW-CHANGE of 2f+1 replicas, with their prepared batches
+ * request timeout:  COMPLAINT of f+1 replicas
+ *                   VIEW-CHANGE of 2f+1 replicas, with their prepared batches
  *                   NEW-VIEW of the next primary, which proposes these batches again
  * </pre>
  *
@@ -21,10 +22,12 @@
  *   <li>{@code Agreement} runs the three phases. {@code accept} and {@code prepare} make a vote durable before it is
  *       sent, and {@code commit} decides a batch. {@code PbftPromises} lists the record behind each vote.
  *   <li>{@code SlotExecution} appends decided batches to the log and hands them to the state machine.
- *   <li>{@code ViewChanger} replaces a primary. {@code ViewChangeRules.reproposals} chooses what is proposed again.
+ *   <li>{@code PrimaryMonitor} suspects a primary, and {@code ViewChanger} replaces it. {@code
+ *       ViewChangeRules.reproposals} chooses what is proposed again.
  *   <li>{@code Checkpoints} proves states, so that old records can be deleted. {@code StateTransfer} installs snapshots
  *       of other replicas.
- *   <li>{@code Catchup} repeats lost messages. {@code PbftStateLossRecovery} lets a replica return that lost its disk.
+ *   <li>{@code Retransmission} repeats lost messages, and {@code Catchup} pulls decided slots. {@code
+ *       PbftStateLossRecovery} lets a replica return that lost its disk.
  * </ul>
  */
 @NullMarked

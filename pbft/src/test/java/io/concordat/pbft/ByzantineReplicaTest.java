@@ -12,6 +12,7 @@ import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.StateReply;
 import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
 import java.util.List;
@@ -125,9 +126,8 @@ class ByzantineReplicaTest {
         group.request(2);
         group.settle();
 
-        assertThat(group.member(3).view()).isEqualTo(1);
-        assertThat(List.of(group.member(2), group.member(4)))
-                .allSatisfy(m -> assertThat(m.view()).isZero());
+        assertThat(group.sent).anyMatch(f -> f.from() == 3 && f.message() instanceof Complaints);
+        assertThat(group.all).allSatisfy(m -> assertThat(m.view()).isZero());
         assertThat(group.member(2).executed()).isGreaterThan(2);
     }
 

@@ -7,7 +7,6 @@ import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
-import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
@@ -22,7 +21,7 @@ class DurabilityTest {
     @Test
     void P61_aViewChangeLeavesOnlyAfterItIsSynced() {
         group.member(3).diskBlocked = true;
-        leavesAlone(3);
+        group.leavesAlone(3);
         assertThat(group.sent).noneMatch(f -> f.from() == 3 && f.matches(Phase.VIEW_CHANGE));
         group.member(3).diskBlocked = false;
         group.settle();
@@ -31,7 +30,7 @@ class DurabilityTest {
 
     @Test
     void P61_theViewThatWasLeftForOutlivesARestart() {
-        leavesAlone(3);
+        group.leavesAlone(3);
         group.member(3).crash();
         group.member(3).start();
         assertThat(group.member(3).view()).isEqualTo(1);
@@ -49,6 +48,21 @@ class DurabilityTest {
         group.member(1).diskBlocked = false;
         group.settle();
         assertThat(group.executed()).containsOnly(2L);
+    }
+
+    /** A view change may fetch the batch from any member that has sent PREPARE for it. */
+    @Test
+    void P61_aPrepareLeavesOnlyWithItsBatchOnDisk() {
+        PrePrepare proposal = proposal(1);
+        group.lose(f -> true);
+        group.deliver(new Flight(1, 3, proposal));
+        group.settle();
+
+        assertThat(group.sent).anyMatch(f -> f.from() == 3 && f.matches(Phase.PREPARE));
+        assertThat(group.member(3).records())
+                .filteredOn(record -> record.key().kind() == RecordKind.BODY)
+                .extracting(RecordOp.Put::payload)
+                .containsExactly(proposal.batch().encoded());
     }
 
     @Test
@@ -224,9 +238,9 @@ class DurabilityTest {
         group.requests(70);
         group.member(1).crash();
         group.lose(f -> f.to() == 3 && !f.matches(Phase.NEW_VIEW));
-        group.member(3).step(new Event.BundlePending(TestMember.request(99)));
-        group.member(4).step(new Event.BundlePending(TestMember.request(99)));
-        group.pass(1_000);
+        group.deliver(new Flight(4, 2, TestSignatures.complaints(0, 3, 4)));
+        group.deliver(new Flight(4, 3, TestSignatures.complaints(0, 3, 4)));
+        group.settle();
         assertThat(group.member(3).protocol.status().leader()).isEqualTo(2);
         assertThat(group.member(3).executed()).isEqualTo(1);
 
@@ -260,14 +274,6 @@ class DurabilityTest {
         group.loseNothing();
         group.pass(20_000);
         assertThat(group.member(3).protocol.status().role()).isEqualTo(Role.BACKUP);
-    }
-
-    /** Only this replica has a request, and the request is not forwarded. */
-    private void leavesAlone(int node) {
-        group.lose(f -> true);
-        group.member(node).step(new Event.BundlePending(TestMember.request(1)));
-        group.pass(2_200);
-        assertThat(group.member(node).view()).isEqualTo(1);
     }
 
     private static PrePrepare proposal(int mark) {

@@ -2,6 +2,7 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Event;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,15 +26,15 @@ class LaggingBackupTest {
     }
 
     @Test
-    void itStaysInTheView() {
+    void itDoesNotComplain() {
         group.pass(10_000);
-        assertThat(group.all).extracting(TestMember::view).containsOnly(0L);
+        assertThat(group.sent).noneMatch(flight -> flight.message() instanceof Complaints);
     }
 
     @Test
-    void itAddsNothingToTheLogOfTheOthers() {
+    void itForwardsNothingForSeveralTimeouts() {
         long before = group.member(1).executed();
-        group.pass(10_000);
+        group.pass(7_000);
         assertThat(group.member(1).executed()).isEqualTo(before);
     }
 

@@ -304,7 +304,7 @@ class PbftCodecTest {
     private static PbftMessage decode(
             PbftCodec codec, GroupContext context, PbftMessage like, Bytes body, Bytes payload)
             throws MalformedException, BadSignatureException {
-        return codec.decode(new Message.Codec.Input(
+        return (PbftMessage) codec.decode(new Message.Codec.Input(
                 context, like.kind(), like.term(), like.index(), body, payload, Limits.DEFAULTS));
     }
 

@@ -9,7 +9,9 @@ import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.TestGroup.Flight;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.Message;
 import io.concordat.protocol.Protocol.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -148,15 +150,7 @@ class PbftProtocolTest {
     @Test
     void P31_aReplicaDoesNotVoteInAViewThatItHasLeft() {
         TestGroup group = new TestGroup(4);
-        TestMember two = group.member(2);
-        two.step(new Event.BundlePending(TestMember.request(1)));
-        group.lose(f -> true);
-        for (int i = 0; i < 300; i++) {
-            group.now += 10_000_000;
-            two.step(new Event.Tick());
-            two.sync();
-        }
-        assertThat(two.view()).isEqualTo(1);
+        group.leavesAlone(2);
         group.sent.clear();
         group.deliver(new Flight(1, 2, proposal(0, 2, 7)));
         group.settle();
@@ -245,12 +239,11 @@ class PbftProtocolTest {
         group.deliver(new Flight(3, 1, TestSignatures.change(3, 3, null)));
         group.settle();
         assertThat(group.member(1).view()).isEqualTo(3);
-        for (int i = 0; i < 1_000; i++) {
-            group.now += 10_000_000;
-            group.member(1).step(new Event.Tick());
-            group.member(1).sync();
-        }
-        assertThat(group.member(1).view()).isGreaterThan(3);
+        group.pass(33_000);
+        assertThat(group.sent)
+                .anyMatch(f -> f.from() == 1
+                        && f.message() instanceof Complaints
+                        && f.message().term() == 3);
     }
 
     @Test
@@ -263,6 +256,8 @@ class PbftProtocolTest {
         group.deliver(new Flight(1, 2, TestSignatures.change(1, 1, null)));
         group.settle();
         assertThat(group.member(2).protocol.status().role()).isEqualTo(Role.PRIMARY);
+        group.member(2).step(new Event.PeerConnected(1, 1, 1));
+        group.deliver(new Flight(1, 2, new PbftMessage.Beat(1, 1, 1, false, false, false, false, 0)));
         assertThat(group.sent).noneMatch(f -> f.from() == 2 && f.matches(Phase.NEW_VIEW));
         group.member(2).diskBlocked = false;
         group.settle();
@@ -342,7 +337,7 @@ class PbftProtocolTest {
     }
 
     private static Batch firstProposed(TestGroup group) {
-        PbftMessage first = group.sent.stream()
+        Message first = group.sent.stream()
                 .map(Flight::message)
                 .filter(PrePrepare.class::isInstance)
                 .findFirst()

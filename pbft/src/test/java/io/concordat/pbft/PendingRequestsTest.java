@@ -237,12 +237,13 @@ class PendingRequestsTest {
         assertThat(group.sent).hasSizeBetween(1, (int) (PbftCore.ANSWERS_PER_SECOND / 7_000) + 1);
     }
 
-    /** Node 4 is Byzantine: its beats say that it lacks everything since the last checkpoint. */
+    /** Node 4 is Byzantine: its beats say that it lacks all open slots. */
     @Test
     void F35_beatsDoNotBringRepeatedProposalsWithoutEnd() {
         group.settle();
         group.member(4).crash();
-        for (int slot = 0; slot < 16; slot++) {
+        group.lose(f -> f.matches(Phase.COMMIT));
+        for (int slot = 0; slot < 4; slot++) {
             List<Bundle> four = IntStream.range(4 * slot, 4 * slot + 4)
                     .mapToObj(number -> large(number, 250_000))
                     .toList();
@@ -260,7 +261,7 @@ class PendingRequestsTest {
                 .flatMap(f -> f.message().payload().stream())
                 .mapToLong(Bytes::length)
                 .sum();
-        assertThat(bytes).isBetween(1L, 3 * PbftCore.ANSWERS_PER_SECOND + 1_000_000);
+        assertThat(bytes).as("one copy of each").isBetween(4_000_000L, 4_100_000L);
     }
 
     private static Bundle large(int number, int bytes) {

@@ -114,7 +114,7 @@ class PrimaryClockTest {
         for (int slot = 3; slot <= 6; slot++) {
             propose(slot, start);
             assertThat(group.member(2).executed()).isEqualTo(slot);
-            group.pass(500);
+            group.pass(510);
         }
 
         assertThat(backups).allSatisfy(m -> assertThat(m.view()).isEqualTo(1));

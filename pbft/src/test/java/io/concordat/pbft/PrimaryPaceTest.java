@@ -13,10 +13,10 @@ class PrimaryPaceTest {
     private final TestGroup group = new TestGroup(4);
 
     @Test
-    void anIdlePrimaryIsReplacedLongBeforeTheRequestTimeout() {
-        group.settle();
+    void anIdlePrimaryIsReplacedBeforeTheRequestTimeout() {
+        group.pass(600);
         group.lose(f -> f.message() instanceof PrePrepare && f.from() == 1);
-        for (int request = 1; request <= 10; request++) {
+        for (int request = 1; request <= 13; request++) {
             group.request(request);
             group.pass(100);
         }
@@ -96,6 +96,8 @@ class PrimaryPaceTest {
 
         assertThat(group.sent).anyMatch(f -> f.message() instanceof Forward);
         assertThat(group.member(2).view()).isZero();
-        assertThat(group.member(2).executed()).isGreaterThan(20);
+        group.pass(1_100);
+        assertThat(group.member(2).applied.stream().flatMap(batch -> batch.bundles().stream()))
+                .hasSize(100);
     }
 }

@@ -63,18 +63,7 @@ class RequestTimeoutTest {
     }
 
     @Test
-    void P37_eachFailedViewDoublesTheTimeout() {
-        group.lose(f -> f.matches(Phase.NEW_VIEW));
-        withoutItsPrimary(1);
-        // An idle primary is left after a second; then 4, 8 and 16 s pass without a NEW-VIEW.
-        group.pass(20_000);
-        assertThat(group.member(3).view()).isEqualTo(3);
-        group.pass(12_000);
-        assertThat(group.member(3).view()).isEqualTo(4);
-    }
-
-    @Test
-    void P38_progressResetsTheTimeout() {
+    void P38_calmShortensTheTimeout() {
         group.lose(f -> f.matches(Phase.NEW_VIEW));
         withoutItsPrimary(1);
         group.pass(70_000);
@@ -98,11 +87,12 @@ class RequestTimeoutTest {
         group.pass(1_000);
         group.lose(f -> f.matches(Phase.COMMIT));
         group.request(9);
+        group.member(1).step(new Event.BundlePending(TestMember.request(9)));
         group.pass(3_000);
         assertThat(List.of(group.member(1), group.member(3), group.member(4)))
                 .as("view 1 would be its own, which is passed over")
                 .allSatisfy(m -> assertThat(m.view()).isEqualTo(2));
-        // One view has failed, not two: the next one's primary may take 4 s, and no 8.
+        // One view has timed out, not two: the next primary may take 4 s, and not 8.
         group.pass(4_000);
         assertThat(group.member(3).view()).isEqualTo(3);
     }

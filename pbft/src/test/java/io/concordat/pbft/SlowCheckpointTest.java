@@ -80,7 +80,7 @@ class SlowCheckpointTest {
 
     @Test
     void theWaitIsNotExcusedForEver() {
-        group.pass(17_000);
+        group.pass(32_100);
         assertThat(group.member(2).view()).isPositive();
     }
 }

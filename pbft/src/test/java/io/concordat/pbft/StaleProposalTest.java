@@ -12,6 +12,7 @@ import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.TestGroup.Flight;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Protocol.Role;
 import java.util.List;
 import java.util.function.Predicate;
@@ -24,7 +25,10 @@ class StaleProposalTest {
         TestGroup group = new TestGroup(4);
         // Only requests of node 1 arrive, and it receives everything except the view change.
         Predicate<Flight> cut = f -> (f.from() == 1 && !(f.message() instanceof Fetch || f.message() instanceof Beat))
-                || (f.to() == 1 && (f.message() instanceof ViewChange || f.message() instanceof NewView));
+                || (f.to() == 1
+                        && (f.message() instanceof Complaints
+                                || f.message() instanceof ViewChange
+                                || f.message() instanceof NewView));
         group.lose(cut);
         group.request(1);
         group.pass(4_000);

@@ -14,7 +14,6 @@ import io.concordat.pbft.PbftMessage.StateReply;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.TestGroup.Flight;
-import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -201,7 +200,7 @@ class StateLossTest {
         group.lose(f -> f.to() == 4
                 && f.message().index() >= 192
                 && (f.matches(Phase.CHECKPOINT) || f.message() instanceof Stable));
-        group.pass(200);
+        group.pass(1_000);
         NewView later = TestSignatures.newView(
                 4,
                 TestSignatures.FOUR,
@@ -209,14 +208,14 @@ class StateLossTest {
                 TestSignatures.change(4, 2, null),
                 TestSignatures.change(4, 3, null));
         group.all.forEach(m -> group.deliver(new Flight(1, m.node, later)));
-        group.requests(200);
+        group.requests(200 - (int) group.member(1).executed());
+        assertThat(group.member(4).protocol.status().stateLost()).isTrue();
         group.member(3).crash();
         group.requests(1);
         long before = group.member(1).executed();
 
         group.loseNothing();
         group.pass(1_000);
-
         assertThat(group.member(4).view()).isEqualTo(4);
         assertThat(group.executed()).allMatch(index -> index > before);
     }
@@ -230,12 +229,10 @@ class StateLossTest {
         assertThat(group.member(node).protocol.status().role()).isEqualTo(Role.BACKUP);
     }
 
-    /** Only this replica has a client that waits. Returns the VIEW-CHANGE it signs. */
+    /** Returns the VIEW-CHANGE that it signs. */
     private ViewChange leavesAlone(int node) {
-        group.lose(f -> true);
         group.sent.clear();
-        group.member(node).step(new Event.BundlePending(TestMember.request(1_000 + node)));
-        group.pass(2_200);
+        group.leavesAlone(node);
         return group.sent.stream()
                 .filter(f -> f.from() == node && f.matches(Phase.VIEW_CHANGE))
                 .map(f -> (ViewChange) f.message())

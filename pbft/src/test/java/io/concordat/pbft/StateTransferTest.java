@@ -362,9 +362,9 @@ class StateTransferTest {
 
     @Test
     void aMemberAloneInALaterViewStillBringsItsClientsToThePrimaryOfTheOthers() {
-        TestGroup group = new TestGroup(4);
+        TestGroup group = new TestGroup(4, 3);
         TestMember two = group.member(2);
-        group.lose(f -> f.from() == 2 || f.to() == 2);
+        group.lose(f -> f.message() instanceof PbftMessage.Forward);
         two.step(new Event.BundlePending(TestMember.request(1)));
         group.pass(3_000);
         assertThat(two.view()).isEqualTo(1);
@@ -377,10 +377,7 @@ class StateTransferTest {
     void P62_aViewWithoutItsMessageIsAStateLoss() {
         TestGroup group = new TestGroup(4);
         group.member(1).crash();
-        group.member(3).step(new Event.BundlePending(TestMember.request(1)));
-        group.lose(f -> true);
-        group.pass(3_000);
-        assertThat(group.member(3).view()).isEqualTo(1);
+        group.leavesAlone(3);
         group.member(3).crash();
         group.member(3).loseOwnRecords();
         group.member(3).start();

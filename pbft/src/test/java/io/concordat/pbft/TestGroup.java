@@ -1,9 +1,14 @@
 package io.concordat.pbft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
@@ -24,6 +29,7 @@ import java.util.function.Predicate;
 /** Replicas in one thread: messages go through the codec, wires can lose what a test names, time is a number. */
 final class TestGroup {
     final Membership members;
+    final int revision;
     final List<TestMember> all = new ArrayList<>();
     final List<Flight> sent = new ArrayList<>();
     long now = 1;
@@ -35,7 +41,7 @@ final class TestGroup {
     private int requested;
 
     /** One message on its way. */
-    record Flight(int from, int to, PbftMessage message) {
+    record Flight(int from, int to, Message message) {
         boolean matches(Phase phase) {
             return message instanceof PbftMessage.Signed signed
                     && signed.statement().phase() == phase;
@@ -43,8 +49,13 @@ final class TestGroup {
     }
 
     TestGroup(int size) {
+        this(size, Revisions.NEWEST);
+    }
+
+    TestGroup(int size, int revision) {
+        this.revision = revision;
         members = TestSignatures.members(size);
-        codec = codec(TestSignatures.CONTEXT, TestSignatures.verifier(), false, size);
+        codec = codec(TestSignatures.CONTEXT, TestSignatures.verifier(), false, size, revision);
         for (int node = 1; node <= size; node++) {
             all.add(new TestMember(node, this));
         }
@@ -63,7 +74,7 @@ final class TestGroup {
     }
 
     void fly(int from, Effect.Send send) {
-        Flight flight = new Flight(from, send.to(), (PbftMessage) send.message());
+        Flight flight = new Flight(from, send.to(), send.message());
         sent.add(flight);
         if (!lost.test(flight)) {
             flying.addLast(flight);
@@ -94,7 +105,7 @@ final class TestGroup {
     }
 
     void deliver(Flight flight) {
-        PbftMessage m = flight.message();
+        Message m = flight.message();
         TestMember to = member(flight.to());
         if (to.protocol.relevance().matters(m.kind(), m.term(), m.index(), m.body())) {
             to.step(new Event.Received(flight.from(), decoded(m)));
@@ -111,7 +122,7 @@ final class TestGroup {
         }
     }
 
-    private PbftMessage decoded(PbftMessage message) {
+    private Message decoded(Message message) {
         try {
             return received(message);
         } catch (MalformedException | BadSignatureException e) {
@@ -119,7 +130,7 @@ final class TestGroup {
         }
     }
 
-    private PbftMessage received(PbftMessage message) throws MalformedException, BadSignatureException {
+    private Message received(Message message) throws MalformedException, BadSignatureException {
         return codec.decode(new Message.Codec.Input(
                 TestSignatures.CONTEXT,
                 message.kind(),
@@ -143,6 +154,11 @@ final class TestGroup {
     }
 
     static PbftCodec codec(GroupContext context, Verifier verifier, boolean signedBundles, int size) {
+        return codec(context, verifier, signedBundles, size, Revisions.NEWEST);
+    }
+
+    private static PbftCodec codec(
+            GroupContext context, Verifier verifier, boolean signedBundles, int size, int revision) {
         return new PbftCodec(new SignatureChecks(new SignatureContext(
                 context,
                 verifier,
@@ -150,7 +166,7 @@ final class TestGroup {
                 key -> true,
                 signedBundles,
                 TestSignatures.members(size),
-                Settings.NONE)));
+                EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE))));
     }
 
     /** Time passes in ticks, each with all that it causes. */
@@ -160,6 +176,15 @@ final class TestGroup {
             all.forEach(m -> m.step(new Event.Tick()));
             settle();
         }
+    }
+
+    /** One of four members has a proof of complaints and leaves its view. All messages are lost from now on. */
+    void leavesAlone(int node) {
+        lose(f -> true);
+        long view = member(node).view();
+        deliver(new Flight(node == 1 ? 2 : 1, node, TestSignatures.complaints(view, 3, 4)));
+        settle();
+        assertThat(member(node).view()).isEqualTo(view + 1);
     }
 
     /** A client sends its request to all replicas, and the primary proposes it. */

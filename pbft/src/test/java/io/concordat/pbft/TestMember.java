@@ -10,6 +10,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.EpochSettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.protocol.Effect;
@@ -120,7 +121,7 @@ final class TestMember {
                         .orElse(0),
                 node,
                 nextSeq,
-                settings,
+                EpochSettings.encode(EpochSettings.decode(settings).withRevision(group.revision), settings),
                 limits,
                 new Dice(),
                 TestSignatures.signer(node),

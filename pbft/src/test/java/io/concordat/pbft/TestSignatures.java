@@ -18,9 +18,12 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.ViewChangeRules.Reproposal;
+import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.internal.Complaints.Complaint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Signed messages of any member. Signatures are keyed hashes, so that a test can sign as every member. */
@@ -100,6 +103,14 @@ final class TestSignatures {
                 quorums.members().stream()
                         .limit(quorums.quorum())
                         .map(m -> signed(Phase.CHECKPOINT, 0, index, digest, m))
+                        .toList());
+    }
+
+    static Complaints complaints(long view, Integer... signers) {
+        return new Complaints(
+                view,
+                Stream.of(signers)
+                        .map(node -> Complaint.sign(signer(node), CONTEXT, view, node))
                         .toList());
     }
 

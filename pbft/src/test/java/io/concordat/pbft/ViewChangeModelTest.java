@@ -87,6 +87,12 @@ class ViewChangeModelTest {
         assertThat(new ViewDistanceModel(begun -> begun).search()).isNotNull();
     }
 
+    @Test
+    void theSearchFindsAComplaintAboutAViewThatNoQuorumHasLeftFor() {
+        assertThat(new ViewDistanceModel(PbftStateLossRecovery::firstView, true).search())
+                .isNotNull();
+    }
+
     private static void complete(int slots, int views, int byzantine) {
         ViewChangeModel model = new ViewChangeModel(slots, views, byzantine, RULE);
         assertThat(model.search()).isNull();

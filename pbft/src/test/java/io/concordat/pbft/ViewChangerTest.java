@@ -9,6 +9,7 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.TestGroup.Flight;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ class ViewChangerTest {
         group.lose(f -> true);
         group.deliver(new Flight(1, 3, TestSignatures.change(1, 1, null)));
         group.deliver(new Flight(2, 3, TestSignatures.change(2, 2, null)));
-        group.pass(5_000);
+        group.deliver(new Flight(2, 3, TestSignatures.complaints(1, 2, 4)));
+        group.pass(100);
         assertThat(group.member(3).view()).isEqualTo(2);
         assertThat(group.sent).noneMatch(f -> f.from() == 3 && f.matches(Phase.NEW_VIEW));
         group.deliver(new Flight(4, 3, TestSignatures.change(2, 4, null)));
@@ -33,12 +35,10 @@ class ViewChangerTest {
     @Test
     void P31_preparesThatComeAfterLeavingMakeNoCommit() {
         PrePrepare proposal = proposal(0, 2, 7);
-        TestMember three = group.member(3);
+
         group.lose(f -> true);
         group.deliver(new Flight(1, 3, proposal));
-        three.step(new Event.BundlePending(TestMember.request(1)));
-        group.pass(2_100);
-        assertThat(three.view()).isEqualTo(1);
+        group.leavesAlone(3);
         for (int backup : List.of(2, 4)) {
             Statement prepare = TestSignatures.signed(
                     Phase.PREPARE, 0, 2, proposal.statement().digest(), backup);
@@ -56,7 +56,7 @@ class ViewChangerTest {
         assertThat(group.member(2).view()).isEqualTo(1);
         assertThat(leaders()).containsOnly(0);
         group.loseNothing();
-        group.pass(1_000);
+        group.pass(2_100);
         assertThat(leaders()).containsOnly(2);
     }
 
@@ -67,7 +67,7 @@ class ViewChangerTest {
         group.pass(2_500);
         assertThat(leaders()).containsExactly(2, 2, 0);
         group.loseNothing();
-        group.pass(1_000);
+        group.pass(2_100);
         assertThat(leaders()).containsOnly(2);
     }
 
@@ -158,8 +158,8 @@ class ViewChangerTest {
         group.lose(f -> f.to() == 4 || f.matches(Phase.COMMIT));
         group.requests(1);
         group.member(1).crash();
-        group.lose(f -> f.to() == 4 && !f.matches(Phase.NEW_VIEW));
-        group.pass(2_500);
+        group.lose(f -> f.to() == 4 && !(f.matches(Phase.NEW_VIEW) || f.message() instanceof Complaints));
+        group.pass(2_600);
         assertThat(leaders()).containsOnly(2);
         assertThat(group.executed()).containsExactly(129L, 129L, 1L);
 

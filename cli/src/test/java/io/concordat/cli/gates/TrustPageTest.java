@@ -13,6 +13,7 @@ import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.pbft.PbftMessage;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.transport.ProofFrames;
 import io.concordat.transport.ProofFrames.Question;
 import io.concordat.transport.Transport.PeerHello;
@@ -45,6 +46,7 @@ class TrustPageTest {
     void everyFieldThatIsSentIsExplained() throws IOException, ClassNotFoundException {
         List.of(
                         PbftMessage.class,
+                        Complaints.class,
                         SnapshotMessage.class,
                         EpochMessage.class,
                         PeerHello.class,

@@ -18,6 +18,7 @@ import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.UnguardedSigner;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
@@ -49,6 +50,7 @@ final class AnyFieldAdversary extends Behaviour {
     private static final int REPEATED_PERCENT = 2;
     private static final int INVENTED_PERCENT = 5;
     private static final int SNAPSHOT_PERCENT = 10;
+    private static final int COMPLAINT_PERCENT = 6;
     /** How often a message is repeated that is repeated all the time. */
     private static final int FAVOURITE_PERCENT = 10;
 
@@ -65,6 +67,7 @@ final class AnyFieldAdversary extends Behaviour {
     /** The fields that this behaviour can change. */
     static SortedSet<String> fields() {
         SortedSet<String> all = new TreeSet<>(MessageFields.paths(PbftMessage.class));
+        all.addAll(MessageFields.paths(Complaints.class));
         all.addAll(MessageFields.paths(SnapshotMessage.class));
         all.addAll(MessageFields.paths(EpochMessage.class));
         all.addAll(MessageFields.paths(PeerHello.class));
@@ -141,6 +144,10 @@ final class AnyFieldAdversary extends Behaviour {
     }
 
     private static @Nullable Object invented(ByzantineReplica replica) {
+        if (replica.chance(COMPLAINT_PERCENT)) {
+            return new Complaints(
+                    replica.view(), List.of(ComplaintAbuse.signed(replica, replica.view(), replica.start.self())));
+        }
         return replica.context
                 .attacks()
                 .invented(
@@ -172,6 +179,9 @@ final class AnyFieldAdversary extends Behaviour {
             return signer.change(own.term(), own.index(), own.stable(), own.prepared());
         } else if (record instanceof NewView own) {
             return signer.newView(own.term(), own.changes(), own.proposals());
+        } else if (record instanceof Complaints own && changed.equals("term")) {
+            return new Complaints(
+                    own.term(), List.of(ComplaintAbuse.signed(replica, own.term(), replica.start.self())));
         }
         return record;
     }

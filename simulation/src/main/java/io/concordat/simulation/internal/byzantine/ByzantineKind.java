@@ -1,6 +1,9 @@
 package io.concordat.simulation.internal.byzantine;
 
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
+import io.concordat.simulation.internal.byzantine.ComplaintAbuse.FalseComplaints;
+import io.concordat.simulation.internal.byzantine.ComplaintAbuse.ForgedComplaints;
+import io.concordat.simulation.internal.byzantine.ComplaintAbuse.ReplayedComplaints;
 import io.concordat.simulation.internal.byzantine.Equivocation.Collusion;
 import io.concordat.simulation.internal.byzantine.Equivocation.DoubleVote;
 import io.concordat.simulation.internal.byzantine.Equivocation.EquivocatingProposal;
@@ -75,7 +78,10 @@ public enum ByzantineKind {
     /** The general adversary: any field of any message, without a plan. */
     ANY_FIELD("B28", Reaction.REFUSED, AnyFieldAdversary::new),
     STALE_ANSWERS("B29", Reaction.OVERCOME, StaleAnswers::new),
-    FORGED_HANDOVER("B30", Reaction.REFUSED, ForgedHandover::new);
+    FORGED_HANDOVER("B30", Reaction.REFUSED, ForgedHandover::new),
+    FALSE_COMPLAINTS("B31", Reaction.OVERCOME, FalseComplaints::new),
+    REPLAYED_COMPLAINTS("B32", Reaction.OVERCOME, ReplayedComplaints::new),
+    FORGED_COMPLAINTS("B33", Reaction.REFUSED, ForgedComplaints::new);
 
     /** How correct members react to a behaviour. */
     public enum Reaction {

@@ -6,14 +6,16 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.PbftMessage.Forward;
+import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.MemberProgress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A sender cannot tell whether a large message is lost or waits in a queue. */
-class LargeCopiesTest {
+/** A sender cannot tell whether a message is lost or waits in a queue. */
+class RetransmissionTest {
     private static final int BYTES = 200_000;
 
     private final TestGroup group = new TestGroup(4);
@@ -40,8 +42,8 @@ class LargeCopiesTest {
     void aNewConnectionGetsACopyAtOnce() {
         proposeWithoutTheFourth();
         group.loseNothing();
-        group.member(2).step(new Event.PeerConnected(4, 1, 1));
-        group.pass(300);
+        group.member(4).step(new Event.PeerConnected(2, 1, 1));
+        group.pass(100);
         assertThat(group.executed()).containsOnly(2L);
     }
 
@@ -75,14 +77,63 @@ class LargeCopiesTest {
     }
 
     @Test
-    void copiesThatArriveLongAfterTheExecutionAreNotOrderedAgain() {
+    void P71_aCopyThatArrivesBetweenDecisionAndExecutionIsNotOrderedAgain() {
+        group.all.forEach(member -> member.machineBlocked = true);
+        request();
         request();
         group.pass(3_000);
-        for (int node = 2; node <= 4; node++) {
-            group.deliver(new TestGroup.Flight(node, 1, new Forward(bundle)));
-            group.pass(500);
-        }
-        assertThat(group.executed()).containsOnly(2L);
+        assertThat(group.sent).noneMatch(flight -> flight.message() instanceof Forward);
+        assertThat(group.member(1).applied.stream().flatMap(batch -> batch.bundles().stream()))
+                .hasSize(1);
+    }
+
+    @Test
+    void P73_onlyThePrimaryRepeatsItsNewViewSoon() {
+        group.pass(600);
+        group.lose(flight -> flight.to() == 4 && flight.message() instanceof NewView);
+        group.deliver(new TestGroup.Flight(4, 3, TestSignatures.complaints(0, 3, 4)));
+        group.pass(3_900);
+        assertThat(group.sent)
+                .filteredOn(flight -> flight.to() == 4 && flight.message() instanceof NewView)
+                .hasSize(3)
+                .allMatch(flight -> flight.from() == 2);
+
+        group.lose(flight -> flight.from() == 2 && flight.message() instanceof NewView);
+        group.pass(400);
+        assertThat(group.member(4).protocol.status().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void P73_aMemberThatIsFarBehindGetsNoProposalsOrVotesUntilItHasCaughtUp() {
+        group.lose(flight -> flight.to() == 4);
+        group.requests(130);
+        group.pass(600);
+        assertThat(group.member(1).protocol.progressOfVoters()).contains(new MemberProgress(4, 1));
+        group.sent.clear();
+        group.requests(2);
+        assertThat(group.sent).noneMatch(flight -> flight.to() == 4);
+
+        group.loseNothing();
+        group.pass(1_500);
+        group.member(3).crash();
+        group.requests(1);
+        assertThat(group.executed()).containsOnly(134L);
+    }
+
+    @Test
+    void aProposalThatSeemsEarlyAfterALateOneWaitsInsteadOfBeingDropped() {
+        group.requests(1);
+        group.lose(flight -> flight.from() == 1 || flight.to() == 1);
+        group.sent.clear();
+        group.propose(1, 1);
+        group.pass(2_000);
+        group.propose(1, 2);
+        group.sent.stream()
+                .filter(flight -> flight.message() instanceof PrePrepare)
+                .toList()
+                .forEach(group::deliver);
+        group.pass(2_000);
+        assertThat(group.member(2).executed()).isEqualTo(4);
     }
 
     @Test

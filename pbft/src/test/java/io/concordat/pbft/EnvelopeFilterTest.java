@@ -6,11 +6,14 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Message.Relevance;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Which votes still matter at a backup. */
-class LateVoteFilterTest {
+class EnvelopeFilterTest {
     private static final Hash DIGEST = Hash.of(Bytes.utf8("a batch"));
 
     private final TestGroup group = new TestGroup(4);
@@ -51,11 +54,31 @@ class LateVoteFilterTest {
     void inANewViewPreparesMatterAgain() {
         long prepared = preparedOnly();
         group.lose(f -> f.from() == 1 || !(f.matches(Phase.VIEW_CHANGE) || f.matches(Phase.NEW_VIEW)));
-        group.request(9);
-        group.pass(3_000);
+        group.all.forEach(m -> group.deliver(new TestGroup.Flight(4, m.node, TestSignatures.complaints(0, 3, 4))));
+        group.settle();
         long view = group.member(2).protocol.status().term();
         assertThat(view).isPositive();
         assertThat(matters(Phase.PREPARE, view, prepared)).isTrue();
+    }
+
+    @Test
+    void P73_viewsThatAreOverAndSlotsFarBeyondTheWindowAreDropped() {
+        group.deliver(new TestGroup.Flight(4, 3, TestSignatures.complaints(0, 3, 4)));
+        group.settle();
+        Relevance relevance = group.member(3).protocol.relevance();
+        for (PbftMessage.Type type : List.of(PbftMessage.Type.VIEW_CHANGE, PbftMessage.Type.NEW_VIEW)) {
+            assertThat(relevance.matters(type.code(), 1, 0, Bytes.EMPTY)).isFalse();
+            assertThat(relevance.matters(type.code(), 2, 0, Bytes.EMPTY)).isTrue();
+        }
+        assertThat(relevance.matters(Complaints.KIND, 0, 0, Bytes.EMPTY)).isFalse();
+        assertThat(relevance.matters(PbftMessage.Type.PRE_PREPARE.code(), 0, 2, Bytes.EMPTY))
+                .isFalse();
+        assertThat(relevance.matters(PbftMessage.Type.PRE_PREPARE.code(), 1, 200, Bytes.EMPTY))
+                .isTrue();
+        assertThat(relevance.matters(PbftMessage.Type.PRE_PREPARE.code(), 1, 300, Bytes.EMPTY))
+                .isFalse();
+        assertThat(matters(Phase.COMMIT, 1, 300)).isFalse();
+        assertThat(matters(Phase.COMMIT, 0, 2)).as("it decides in any view").isTrue();
     }
 
     @Test
@@ -63,10 +86,7 @@ class LateVoteFilterTest {
         group.requests(2);
         long last = group.member(2).protocol.status().commitIndex();
         Relevance relevance = group.member(2).protocol.relevance();
-        for (int kind = 0; kind < 32; kind++) {
-            assertThat(relevance.matters(kind, 0, last, Bytes.EMPTY))
-                    .as("kind %s", kind)
-                    .isTrue();
-        }
+        assertThat(IntStream.range(0, 32).filter(kind -> !relevance.matters(kind, 1, last, Bytes.EMPTY)))
+                .containsExactly(PbftMessage.Type.DECIDED.code());
     }
 }

@@ -1,0 +1,43 @@
+package io.concordat.pbft;
+
+import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
+import io.concordat.bytes.Hash;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The last decided bundles, so that a copy that crosses its decision is not ordered again. */
+final class DecidedBundles {
+    private static final int MOST = 4_096;
+
+    private final Map<Hash, Decision> decisions = new LinkedHashMap<>();
+    private long applied;
+
+    private record Decision(long index, long at) {}
+
+    void add(Batch batch, long now) {
+        Decision decision = new Decision(batch.index(), now);
+        for (Bundle bundle : batch.bundles()) {
+            decisions.remove(bundle.digest());
+            decisions.put(bundle.digest(), decision);
+        }
+        while (decisions.size() > MOST) {
+            decisions.remove(decisions.keySet().iterator().next());
+        }
+    }
+
+    void applied(long index) {
+        applied = Math.max(applied, index);
+    }
+
+    /** Whether the state machine will still execute the bundle, and so answer whoever waits for it. */
+    boolean awaitsExecution(Bundle bundle) {
+        Decision decision = decisions.get(bundle.digest());
+        return decision != null && decision.index() > applied;
+    }
+
+    boolean after(Bundle bundle, long nanos) {
+        Decision decision = decisions.get(bundle.digest());
+        return decision != null && decision.at() - nanos > 0;
+    }
+}

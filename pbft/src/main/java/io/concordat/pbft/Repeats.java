@@ -1,0 +1,63 @@
+package io.concordat.pbft;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * When one member gets again what its beats show as missing. A missing message is usually still queued, not lost, and
+ * each copy makes that queue longer. So a repeat needs a gap that has lasted, or a new connection. Each further repeat
+ * waits twice as long, up to T.
+ */
+final class Repeats {
+    private final long requestNanos;
+    private final Map<Subject, Gap> gaps = new EnumMap<>(Subject.class);
+    private boolean lost;
+
+    /** What can be missing, and the first wait for it in eighths of T. Long messages wait longer. */
+    enum Subject {
+        VOTES(1),
+        CHECKPOINTS(1),
+        PROPOSALS(4),
+        /** The sender's own VIEW-CHANGE or NEW-VIEW. */
+        VIEW(4),
+        /** The NEW-VIEW of another member, which has not delivered it. */
+        RELAYED_VIEW(16);
+
+        private final int eighths;
+
+        Subject(int eighths) {
+            this.eighths = eighths;
+        }
+    }
+
+    private record Gap(long view, long index, long since, long pause) {}
+
+    Repeats(long requestNanos) {
+        this.requestNanos = requestNanos;
+    }
+
+    /** What was sent until now has not arrived. */
+    void allLost() {
+        lost = true;
+    }
+
+    /** A beat was answered. Later gaps concern messages that were sent over the new connection. */
+    void answered() {
+        lost = false;
+    }
+
+    /** Whether to send {@code subject} now, which the member lacks at this view and index. If so, it counts as sent. */
+    boolean take(Subject subject, long view, long index, long now) {
+        long first = requestNanos / 8 * subject.eighths;
+        Gap gap = gaps.get(subject);
+        if (gap == null || gap.view() != view || gap.index() != index || lost) {
+            gaps.put(subject, new Gap(view, index, now, first));
+            return lost && subject != Subject.RELAYED_VIEW;
+        }
+        if (now - gap.since() < gap.pause()) {
+            return false;
+        }
+        gaps.put(subject, new Gap(view, index, now, Math.max(first, Math.min(requestNanos, 2 * gap.pause()))));
+        return true;
+    }
+}

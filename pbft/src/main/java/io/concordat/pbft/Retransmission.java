@@ -1,0 +1,125 @@
+package io.concordat.pbft;
+
+import io.concordat.batch.Batch;
+import io.concordat.pbft.Certificates.CheckpointCertificate;
+import io.concordat.pbft.Certificates.Statement;
+import io.concordat.pbft.PbftMessage.Beat;
+import io.concordat.pbft.PbftMessage.Checkpoint;
+import io.concordat.pbft.PbftMessage.PrePrepare;
+import io.concordat.pbft.PbftMessage.Signed;
+import io.concordat.pbft.PbftMessage.Stable;
+import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.Repeats.Subject;
+import io.concordat.pbft.SlotWindow.Slot;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends again what the beat of a replica shows as missing (P35): the NEW-VIEW or VIEW-CHANGE, checkpoints, and the
+ * proposals and votes of its open slots. {@link Repeats} says when.
+ */
+final class Retransmission {
+    private static final int SLOTS_AT_ONCE = 16;
+
+    private final PbftCore core;
+    private final SlotExecution execution;
+    private final Checkpoints checkpoints;
+    private final ViewChanger changer;
+    private final PeerContact contact;
+    private final SortedMap<Integer, Repeats> repeats = new TreeMap<>();
+
+    Retransmission(
+            PbftCore core, SlotExecution execution, Checkpoints checkpoints, ViewChanger changer, PeerContact contact) {
+        this.core = core;
+        this.execution = execution;
+        this.checkpoints = checkpoints;
+        this.changer = changer;
+        this.contact = contact;
+    }
+
+    void received(int sender, Beat beat) {
+        if (core.view.silent()) {
+            return;
+        }
+        aboutViews(sender, beat);
+        aboutCheckpoints(sender, beat);
+        boolean sameView = beat.active() && core.view.active() && beat.term() == core.view.number();
+        if (sameView && !contact.farBehind(sender, execution.executed())) {
+            aboutSlots(sender, beat);
+        }
+        repeatsTo(sender).answered();
+    }
+
+    /** What was under way to {@code member} on its last connection is lost. */
+    void connected(int member) {
+        repeatsTo(member).allLost();
+    }
+
+    private void aboutViews(int to, Beat beat) {
+        long number = core.view.number();
+        boolean behind = beat.term() < number || (beat.term() == number && !beat.active());
+        Signed last = core.view.active() ? changer.begun() : changer.leaving();
+        if (behind && last != null) {
+            Subject subject = last.statement().signer() == core.self ? Subject.VIEW : Subject.RELAYED_VIEW;
+            if (repeats(to, subject, last.kind())) {
+                core.out.sendAfterSync(to, last);
+            }
+        }
+    }
+
+    private void aboutCheckpoints(int to, Beat beat) {
+        CheckpointCertificate stable = checkpoints.stable();
+        if (stable != null && beat.stable() < stable.index()) {
+            if (beat.index() >= stable.index() && repeats(to, Subject.CHECKPOINTS, beat.stable())) {
+                core.out.send(to, new Stable(stable));
+            }
+            return;
+        }
+        List<Checkpoint> own = checkpoints.ownAbove(beat.stable());
+        if (!own.isEmpty() && repeats(to, Subject.CHECKPOINTS, beat.stable())) {
+            own.forEach(checkpoint -> core.out.sendAfterSync(to, checkpoint));
+        }
+    }
+
+    /** Sends the proposals and votes of this replica again for the slots that {@code to} has not executed. */
+    private void aboutSlots(int to, Beat beat) {
+        long view = core.view.number();
+        List<Slot> open = core.slots.above(beat.index(), SLOTS_AT_ONCE);
+        boolean proposals = !open.isEmpty() && repeats(to, Subject.PROPOSALS, beat.index());
+        boolean votes = !open.isEmpty() && repeats(to, Subject.VOTES, beat.index());
+        for (Slot slot : open) {
+            Statement proposal = slot.proposalOf(view);
+            Batch batch = proposal == null ? null : slot.body(proposal.digest());
+            // It pulls the batches of decided slots.
+            if (proposals
+                    && slot.decided() == null
+                    && proposal != null
+                    && batch != null
+                    && proposal.signer() == core.self
+                    && slot.preparesFor(proposal).stream().noneMatch(prepare -> prepare.signer() == to)
+                    && core.answersTo(to).take(batch.size(), core.now())) {
+                core.out.sendAfterSync(to, new PrePrepare(proposal, batch));
+            }
+            if (votes) {
+                repeat(to, slot.ownPrepare(), view);
+                repeat(to, slot.ownCommit(), view);
+            }
+        }
+    }
+
+    private void repeat(int to, @Nullable Statement own, long view) {
+        if (own != null && own.view() == view) {
+            core.out.sendAfterSync(to, new Vote(own));
+        }
+    }
+
+    private boolean repeats(int to, Subject subject, long index) {
+        return repeatsTo(to).take(subject, core.view.number(), index, core.now());
+    }
+
+    private Repeats repeatsTo(int member) {
+        return repeats.computeIfAbsent(member, same -> new Repeats(core.config.requestNanos()));
+    }
+}
