@@ -28,6 +28,7 @@ import io.concordat.engine.internal.snapshot.Fingerprint;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
@@ -421,6 +422,11 @@ public final class GroupHost {
         @Override
         public long neededAfter() {
             return Math.min(server.neededAfter(), parts.snapshots.server.neededAfter());
+        }
+
+        @Override
+        public List<MemberProgress> progressOfLearners() {
+            return server.progressOfLearners();
         }
     }
 

@@ -10,6 +10,7 @@ import io.concordat.engine.internal.intake.PendingBundles.Entry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Transport.ClientConnection;
@@ -17,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
@@ -26,9 +30,11 @@ import org.jspecify.annotations.Nullable;
  * that does not lead notifies its protocol that a client waits.
  *
  * <p>Batches grow with the load: while {@link #UNSYNCED} proposals are not yet synced, or {@link BatchPace} holds
- * the next one back, only a full batch follows.
+ * the next one back, only a full batch follows. While a member lags, {@link CatchUpPace} holds back full ones too.
  */
 public final class Batcher {
+    private static final Logger LOG = LoggerFactory.getLogger(Batcher.class);
+    private static final long LAG_CHECK_NANOS = 100_000_000;
     private static final int UNSYNCED = 2;
     /** Of full batches. More would only delay the bundles that arrive next. */
     private static final int MAX_UNSYNCED = 8;
@@ -46,6 +52,10 @@ public final class Batcher {
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private final BatchPace pace = new BatchPace();
+    private final CatchUpPace catchUp;
+    private final Laggards laggards = new Laggards();
+    private long lagCheckedAt;
+    private long slowdowns;
     private Loop.@Nullable Timer wakeUp;
     private long lastProposal;
     private boolean refusesWrites;
@@ -63,6 +73,8 @@ public final class Batcher {
         this.progress = progress;
         this.replica = replica;
         this.batchBytes = context.limits().batchBytes();
+        this.catchUp = new CatchUpPace(protocol.longestPauseNanos());
+        this.lagCheckedAt = context.clock().monotonicNanos();
     }
 
     private boolean leads() {
@@ -110,6 +122,10 @@ public final class Batcher {
         boolean due = deadlines.due(protocol.proposableTime(lastStep));
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
         long now = context.clock().monotonicNanos();
+        if (!catchUp.allows(now, progress.handed().index())) {
+            wakeAfter(queue.size() == 0 && !due ? 0 : catchUp.pauseLeft(now));
+            return;
+        }
         while (leads() && intake.taken() && protocol.proposable()) {
             boolean full = queue.bytes() >= batchBytes;
             boolean room = full
@@ -204,6 +220,7 @@ public final class Batcher {
     public void accepted(Effect.Accepted accepted) {
         proposed.remove(accepted.proposalId());
         pace.accepted(accepted.index());
+        catchUp.accepted(replica.now(), accepted.index());
         deadlines.accepted(accepted.proposalId(), accepted.index());
     }
 
@@ -225,6 +242,7 @@ public final class Batcher {
     public void roleChanged(Effect.RoleChanged before) {
         Effect.RoleChanged now = replica.role();
         pace.leaderChanged();
+        catchUp.leaderChanged();
         if (context.everyMember()) {
             passOn();
         } else if (before.role().leads() && (!leads() || now.term() != before.term())) {
@@ -263,9 +281,27 @@ public final class Batcher {
         }
     }
 
-    /** Refuses bundles whose clients no longer wait. */
-    public void tick(long now) {
+    /** Refuses bundles whose clients no longer wait, and sets the pace for voters and {@code learners} that lag. */
+    public void tick(long now, Supplier<List<MemberProgress>> learners) {
         pending.tick(now, queue.expire(now));
+        if (now - lagCheckedAt < LAG_CHECK_NANOS) {
+            return;
+        }
+        lagCheckedAt = now;
+        List<MemberProgress> others = new ArrayList<>();
+        if (leads()) {
+            others.addAll(protocol.progressOfVoters());
+            others.addAll(learners.get());
+        }
+        List<Integer> awaited = laggards.update(now, progress.handed().index(), others);
+        // A Byzantine member must not fill the log.
+        if (catchUp.slow(!awaited.isEmpty()) && Long.bitCount(++slowdowns) == 1) {
+            LOG.info(
+                    "group {}: node {} is behind, so clients are slowed down while it catches up ({} such)",
+                    context.group().name(),
+                    awaited.get(0),
+                    slowdowns);
+        }
     }
 
     /** Everything up to {@code index} is executed and answered; {@code entries} are the newest part of it. */

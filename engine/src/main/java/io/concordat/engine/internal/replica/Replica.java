@@ -30,6 +30,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -106,6 +107,9 @@ public final class Replica extends ReplicaLoop {
 
         /** See {@link Protocol#keepLogAfter}. */
         long neededAfter();
+
+        /** As {@link Protocol#progressOfVoters}. */
+        List<MemberProgress> progressOfLearners();
     }
 
     /** Starts the protocol; {@link #start} starts the clock. */
@@ -447,7 +451,7 @@ public final class Replica extends ReplicaLoop {
                 step(new Event.Tick());
                 context.writer().flush();
                 gate.releaseIfRoom();
-                batcher.tick(now);
+                batcher.tick(now, listener::progressOfLearners);
                 refreshStatus();
                 ticker.ticked(now);
             });
