@@ -110,7 +110,7 @@ public final class RocksDisk implements Disk {
         }
     }
 
-    private <T> T once(Map<Integer, T> opened, int group, String kind, SideBySide.Step<Path, T> opening)
+    private <T> T once(Map<Integer, T> opened, int group, String kind, SideBySide.Step<Path, T, IOException> opening)
             throws IOException {
         synchronized (groupLocks.computeIfAbsent(group, same -> new Object())) {
             T open = opened.get(group);

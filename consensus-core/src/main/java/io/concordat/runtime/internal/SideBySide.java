@@ -1,6 +1,5 @@
 package io.concordat.runtime.internal;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +13,8 @@ public final class SideBySide {
 
     /** One step. */
     @FunctionalInterface
-    public interface Step<T, R> {
-        R apply(T item) throws IOException;
+    public interface Step<T, R, E extends Exception> {
+        R apply(T item) throws E;
     }
 
     /**
@@ -23,7 +22,7 @@ public final class SideBySide {
      * After a failure no further step begins, and the failure of the earliest item is thrown. In any case, no step runs
      * any more when this method ends.
      */
-    public static <T, R> List<R> map(List<T> items, int threads, Step<T, R> step) throws IOException {
+    public static <T, R, E extends Exception> List<R> map(List<T> items, int threads, Step<T, R, E> step) throws E {
         List<R> results = new ArrayList<>();
         if (threads == 1 || items.size() == 1) {
             for (T item : items) {
@@ -31,7 +30,7 @@ public final class SideBySide {
             }
             return results;
         }
-        List<CompletableFuture<Ended<R>>> ends = new ArrayList<>();
+        List<CompletableFuture<Ended<R, E>>> ends = new ArrayList<>();
         items.forEach(item -> ends.add(new CompletableFuture<>()));
         AtomicInteger next = new AtomicInteger();
         AtomicBoolean failed = new AtomicBoolean();
@@ -48,21 +47,21 @@ public final class SideBySide {
         while (!workers.running(Duration.ofMinutes(1)).isEmpty()) {
             // The caller would close the disk under them.
         }
-        for (CompletableFuture<Ended<R>> end : ends) {
+        for (CompletableFuture<Ended<R, E>> end : ends) {
             results.add(end.join().result());
         }
         return results;
     }
 
-    private interface Ended<R> {
-        R result() throws IOException;
+    private interface Ended<R, E extends Exception> {
+        R result() throws E;
     }
 
-    private static <T, R> Ended<R> attempt(Step<T, R> step, T item, AtomicBoolean failed) {
+    private static <T, R, E extends Exception> Ended<R, E> attempt(Step<T, R, E> step, T item, AtomicBoolean failed) {
         try {
             R result = step.apply(item);
             return () -> result;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed.set(true);
             return () -> {
                 throw e;

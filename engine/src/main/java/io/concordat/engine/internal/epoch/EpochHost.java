@@ -49,6 +49,11 @@ public interface EpochHost {
         return ELECTION_TURNS;
     }
 
+    /** On how many threads the logs of the groups are opened. With 1, the starting thread opens them in order. */
+    default int openingThreads() {
+        return 1;
+    }
+
     /** The checks of a start that {@link #setup} leaves out, such as the heap. Called before this node signs READY. */
     default void check(Configuration next) throws StartRefused {}
 

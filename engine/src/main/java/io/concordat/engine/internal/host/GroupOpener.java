@@ -29,6 +29,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.runtime.internal.SideBySide;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,35 +51,42 @@ public final class GroupOpener {
 
     /** The groups of the epoch that group 0 has entered. */
     public List<OpenedGroup> openAll() throws StartRefused {
-        String name = "0";
         try {
             EpochHistory origin =
                     new EpochHistory(host.cluster(), epochs.first().roster());
-            EpochHistory deciding = Objects.requireNonNull(stored(origin));
+            EpochHistory deciding = Objects.requireNonNull(naming("0", () -> stored(origin)));
+            long newest = Math.max(deciding.epoch(), epochs.known().epoch());
+            List<GroupDefinition> groups = configuration(deciding).groups();
+            GroupDefinition main = groups.get(0);
             List<OpenedGroup> opened = new ArrayList<>();
-            for (GroupDefinition group : configuration(deciding).groups()) {
-                name = group.name();
-                EpochHistory first = deciding.forGroup(group.id(), group.since());
-                EpochHistory entered = group.id() == 0 ? deciding : stored(first);
-                opened.add(
-                        entered == null
-                                ? unbegun(
-                                        group, first, opened.get(0).log().log().starts(), false)
-                                : open(
-                                        group,
-                                        entered,
-                                        Math.max(
-                                                deciding.epoch(), epochs.known().epoch())));
+            opened.add(naming(main.name(), () -> restore(openFiles(main, deciding), newest)));
+            Watermark.OwnIncarnations starts = opened.get(0).log().log().starts();
+            // Opening a log waits for three syncs. State machines are the program's, and stay on its thread.
+            for (OpenedGroup files : SideBySide.map(
+                    groups.subList(1, groups.size()),
+                    epochs.openingThreads(),
+                    group -> naming(group.name(), () -> openFiles(group, deciding, starts)))) {
+                opened.add(naming(files.definition().name(), () -> restore(files, newest)));
             }
             return opened;
         } catch (MachineFailure e) {
             throw e.refusal();
+        }
+    }
+
+    private interface Opening<T extends @Nullable Object> {
+        T run() throws IOException, StartRefused;
+    }
+
+    private static <T extends @Nullable Object> T naming(String group, Opening<T> opening) throws StartRefused {
+        try {
+            return opening.run();
         } catch (StorageException e) {
-            throw new StartRefused(e.code(), "group " + name + ": " + e.getMessage(), e);
+            throw new StartRefused(e.code(), "group " + group + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new StartRefused(
                     ErrorCode.STORAGE_FAILED,
-                    "group " + name + ": the snapshots cannot be opened: " + e.getMessage(),
+                    "group " + group + ": the snapshots cannot be opened: " + e.getMessage(),
                     e);
         }
     }
@@ -125,19 +133,32 @@ public final class GroupOpener {
                 .startedAs(incarnation);
     }
 
-    private OpenedGroup open(GroupDefinition group, EpochHistory entered, long newest)
-            throws IOException, StartRefused {
-        LogSetup logSetup = logSetup(entered).in(entered);
-        OpenedLog log = RecordLog.open(logSetup);
-        SnapshotStore store = snapshots(group);
-        if (!runs(entered, log, newest)) {
-            return new OpenedGroup(group, entered, true, log, store, null, null);
+    private OpenedGroup openFiles(GroupDefinition group, EpochHistory deciding, Watermark.OwnIncarnations starts)
+            throws IOException {
+        EpochHistory first = deciding.forGroup(group.id(), group.since());
+        EpochHistory entered = stored(first);
+        return entered == null ? unbegun(group, first, starts, false) : openFiles(group, entered);
+    }
+
+    private OpenedGroup openFiles(GroupDefinition group, EpochHistory entered) throws IOException {
+        OpenedLog log = RecordLog.open(logSetup(entered).in(entered));
+        return new OpenedGroup(group, entered, true, log, snapshots(group), null, null);
+    }
+
+    /** Adds the state to the {@code files} of a group, if its epoch still runs. */
+    private OpenedGroup restore(OpenedGroup files, long newest) throws IOException, StartRefused {
+        GroupDefinition group = files.definition();
+        EpochHistory entered = files.known();
+        OpenedLog log = files.log();
+        SnapshotStore store = files.store();
+        if (!files.begun() || !runs(entered, log, newest)) {
+            return files;
         }
         HostSetup setup = epochs.setup(configuration(entered));
         ExecutionRules rules =
                 entered.epoch() == 0 ? RulesCheck.rules(setup, ReplicaStart.group(setup, group.id())) : null;
         if (rules != null && newest > 0 && RulesCheck.cameTooLate(rules, log, group.name())) {
-            return new OpenedGroup(group, entered, true, log, store, null, null);
+            return files;
         }
         store.checkpoints().findWith(() -> ReplicaStart.store(setup, group.id()));
         log = new EarlierEpochs(epochs, host, entered, store).cut(log);
@@ -146,7 +167,7 @@ public final class GroupOpener {
             if (new RulesCheck(log, restored)
                     .adopt(rules, setup.genesis().epoch(), state(setup, group.id(), restored, store))) {
                 restored = null; // the heap may not hold it twice
-                log = RecordLog.open(logSetup);
+                log = RecordLog.open(logSetup(entered).in(entered));
                 restored = LoadedSnapshot.SnapshotStart.load(store, log);
             }
             if (restored != null && new RulesCheck(log, restored).changedAtSnapshot()) {

@@ -29,6 +29,8 @@ public final class Quiescence {
     private long since;
     private @Nullable QuiescentGroup announced;
     private boolean ticksSkipped;
+    /** 0 until the first sleep: after a start, other groups wait for the turn that this one holds until then. */
+    private long steadyNanos;
 
     /**
      * Announces nothing yet.
@@ -70,7 +72,7 @@ public final class Quiescence {
             withdraw();
             state = present;
             since = now;
-        } else if (announced == null && !state.isEmpty() && now - since >= STEADY_NANOS) {
+        } else if (announced == null && !state.isEmpty() && now - since >= steadyNanos) {
             announced = new QuiescentGroup(context.groupId(), hash(), wake);
             heartbeats.announce(announced, context.parts().loop, restNanos);
         }
@@ -95,6 +97,7 @@ public final class Quiescence {
         Set<Integer> agreeing = announced == null ? null : heartbeats.agreeing(announced);
         boolean permits = agreeing != null && present().equals(state) && suffice(agreeing);
         ticksSkipped |= permits;
+        steadyNanos = permits ? STEADY_NANOS : steadyNanos;
         return permits;
     }
 

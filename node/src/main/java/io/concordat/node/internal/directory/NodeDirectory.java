@@ -29,6 +29,7 @@ import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.legacy.OriginFile;
 import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.RocksDisk;
 import io.concordat.storage.Volume;
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The files of a node with ports, and the disk and the transport that they describe. */
 public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
+    /** For the files of the groups. These threads mostly wait for syncs. */
+    public static final int OPENING_THREADS = 16;
+
     /** Throws {@link ConfigRefused}, also if the node is a member in no known epoch. */
     public static NodeDirectory read(Path home, NodeFile own) {
         HomeSwap.requireFinished(home);
@@ -108,9 +112,13 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         RocksDisk opened = RocksDisk.open(data, own.sync(), own.reserveBytes(), disk -> {
             origin.reconcile(data, disk);
             Membership genesis = first.genesis();
-            for (GroupEntry group : first.groups()) {
+            SideBySide.Step<GroupEntry, GroupEntry, IOException> format = group -> {
                 RecordLog.format(disk, new GroupContext(first.id(), group.id(), genesis.epoch()), genesis, own.node());
-            }
+                return group;
+            };
+            // A log that is in use refuses, and that of the first group must do so before anything is changed.
+            format.apply(first.groups().get(0));
+            SideBySide.map(first.groups().subList(1, first.groups().size()), OPENING_THREADS, format);
         });
         try {
             // Later epochs begin with a snapshot, so the first entry no longer matters.
