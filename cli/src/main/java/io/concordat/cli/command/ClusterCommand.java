@@ -63,13 +63,17 @@ public final class ClusterCommand {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WITHOUT_REMOVED = Duration.ofSeconds(10);
+    /** A node hashes its state only at an index that it has reached. */
+    private static final long NO_HASH = Long.MAX_VALUE;
+
     private static final int FOLLOWED_LINES = 20;
     private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
 
     @Command(name = "up", description = "Start every member that is not running; return when the cluster serves.")
     int up(@Mixin ClusterDirectory location, @Mixin Output output) throws IOException {
-        NodeProcesses processes = location.processes();
-        try {
+        Path directory = location.directory();
+        try (ClientWarmUp warmUp = new ClientWarmUp(directory)) {
+            NodeProcesses processes = new NodeProcesses(directory, System.getProperty("java.class.path"), warmUp);
             long began = System.nanoTime();
             TreeSet<Integer> started = new TreeSet<>();
             List<Integer> more = processes.startAll(START_TIMEOUT);
@@ -154,7 +158,7 @@ public final class ClusterCommand {
     private static void requireEqualSettings(NodeProcesses processes, ClusterClient client) {
         for (int node : processes.members()) {
             try {
-                ClientOptions.await(client.status(node, 0, Duration.ZERO, STATUS_TIMEOUT), STATUS_TIMEOUT);
+                ClientOptions.await(client.status(node, NO_HASH, Duration.ZERO, STATUS_TIMEOUT), STATUS_TIMEOUT);
             } catch (CommandFailed e) {
                 if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
                     throw new CommandFailed(
@@ -186,7 +190,7 @@ public final class ClusterCommand {
     private static void awaitJoined(NodeProcesses processes, ClusterClient client, int node, Duration timeout) {
         if (client.nodes().contains(node)) {
             Supplier<StatusReply> status =
-                    () -> ClientOptions.await(client.status(node, 0, Duration.ZERO, timeout), timeout);
+                    () -> ClientOptions.await(client.status(node, NO_HASH, Duration.ZERO, timeout), timeout);
             new JoinWait(node, status, () -> processes.inUse(node)).await(timeout);
         }
     }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param runs whether its process still runs
  */
 record JoinWait(int node, Supplier<StatusReply> status, BooleanSupplier runs) {
-    private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
 
     /** Throws {@link CommandFailed} after the timeout, or when the node has ended. */
     void await(Duration timeout) {
