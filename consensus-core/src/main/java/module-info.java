@@ -38,6 +38,8 @@ module io.concordat.core {
             io.concordat.raft,
             io.concordat.remote,
             io.concordat.simulation;
+    exports io.concordat.crypto.internal to
+            io.concordat.node;
     exports io.concordat.error.internal to
             io.concordat.client,
             io.concordat.engine,

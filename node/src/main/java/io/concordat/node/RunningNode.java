@@ -11,6 +11,7 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.client.internal.Futures;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
+import io.concordat.crypto.internal.NativeProvider;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.log.RecordLog;
@@ -161,6 +162,10 @@ public final class RunningNode extends HostedNode {
         @Nullable NetworkEpochs epochs = null;
         try {
             DataDirectory data = directory.lock();
+            if (!data.fresh() && directory.epochs().known().roster().byzantine()) {
+                // A member that returns checks a quorum of signatures for each batch that it has missed.
+                NativeProvider.expectMany();
+            }
             disk = directory.openDisk(data);
             Configuration first = FirstConfiguration.of(directory.epochs().first(), catalog, disk, data.changing());
             transport = directory.transport(first, catalog, keys, data.migrated());

@@ -29,12 +29,25 @@ public final class NativeProvider {
     /** Counts one use. Null until the provider is loaded, and for ever if it cannot be. */
     static @Nullable Provider forUse() {
         Provider known = loaded;
-        if (known == null && USES.get() < WORTH_LOADING && USES.incrementAndGet() == WORTH_LOADING && wanted()) {
+        if (known == null && USES.get() < WORTH_LOADING && USES.incrementAndGet() == WORTH_LOADING) {
+            loadInBackground();
+        }
+        return known;
+    }
+
+    /** For a program that expects many signatures at once. */
+    public static void expectMany() {
+        if (USES.getAndSet(WORTH_LOADING) < WORTH_LOADING) {
+            loadInBackground();
+        }
+    }
+
+    private static void loadInBackground() {
+        if (wanted()) {
             new OwnedThreads()
                     .create("concordat-load-signatures", NativeProvider::load)
                     .start();
         }
-        return known;
     }
 
     /** Loads the provider on this thread, and returns whether it is used from now on. */

@@ -72,10 +72,12 @@ public final class ClientHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
+        long millis = ours.role() == ConnectionRole.PEER ? Endpoint.MEMBER_HELLO_MILLIS : Endpoint.HELLO_MILLIS;
+        String late = "no hello within " + millis / 1_000 + " s";
         timeout = ctx.executor()
                 .schedule(
-                        () -> fail(ctx, new RejectReason(ErrorCode.CONNECTION_LOST, "no hello within 5 s")),
-                        Endpoint.HELLO_MILLIS,
+                        () -> fail(ctx, new RejectReason(ErrorCode.CONNECTION_LOST, late)),
+                        millis,
                         TimeUnit.MILLISECONDS);
         // Under TLS it waits in the handler until the other side has proved the pinned key.
         Endpoint.write(ctx.channel(), ours.toFrame());

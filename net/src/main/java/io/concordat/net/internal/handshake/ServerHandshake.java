@@ -58,7 +58,7 @@ public final class ServerHandshake extends ChannelInboundHandlerAdapter {
                             endpoint.counters().helloTimeouts.increment();
                             ctx.close();
                         },
-                        Endpoint.HELLO_MILLIS,
+                        role.forNodes() ? Endpoint.MEMBER_HELLO_MILLIS : Endpoint.HELLO_MILLIS,
                         TimeUnit.MILLISECONDS);
     }
 

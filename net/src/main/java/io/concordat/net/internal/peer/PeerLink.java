@@ -67,9 +67,7 @@ public final class PeerLink {
 
     private long generation;
     private @Nullable PeerHello theirs;
-    /**
-     * Accepting side: the incarnation and attempt of the dialler that the lanes belong to, and whether it has ended.
-     */
+    /** Accepting side: the incarnation and attempt of the dialler that the lanes belong to. */
     private long acceptedIncarnation;
 
     private long acceptedAttempt;
@@ -153,6 +151,18 @@ public final class PeerLink {
         dialler.dialSoon(this, next);
     }
 
+    /** The peer runs again, so the pause before the next attempt ends. A peer that refuses keeps its pause. */
+    void cameBack() {
+        RejectReason last = refusal;
+        long pausing;
+        synchronized (lock) {
+            pausing = attemptOver ? generation : -1;
+        }
+        if (dialler != null && (last == null || last.code() == ErrorCode.CONNECTION_LOST)) {
+            dialler.dialSoon(this, pausing);
+        }
+    }
+
     /** Ends lanes that a new epoch no longer admits. The link is then opened again, with the newest keys. */
     void review() {
         long refused = -1;
@@ -220,7 +230,11 @@ public final class PeerLink {
      */
     long begin(long after) {
         synchronized (lock) {
-            return closed || generation != after ? -1 : ++generation;
+            if (closed || generation != after) {
+                return -1;
+            }
+            attemptOver = false;
+            return ++generation;
         }
     }
 

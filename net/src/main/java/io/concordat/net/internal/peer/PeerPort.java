@@ -126,6 +126,7 @@ public final class PeerPort implements PortRole {
                 link.movedTo(address);
             }
         });
+        link.cameBack();
     }
 
     /** A member that names no address, as those of release 0.3, is assumed to listen where it dials from. */

@@ -48,6 +48,9 @@ public record Endpoint(
     /** From the connection's first byte, TLS included, to the other side's hello. */
     public static final long HELLO_MILLIS = 5_000;
 
+    /** The same between members. On a busy machine a new JVM needs longer, and beginning again would cost more. */
+    public static final long MEMBER_HELLO_MILLIS = 30_000;
+
     private static final int CLIENT_TRUSTED_BYTES = 64 << 10;
 
     public Limits limits() {
@@ -143,7 +146,8 @@ public record Endpoint(
         ChannelPipeline pipeline = channel.pipeline();
         if (engine != null) {
             SslHandler tls = new SslHandler(engine, handshakes);
-            tls.setHandshakeTimeout(HELLO_MILLIS, TimeUnit.MILLISECONDS);
+            // The handler of the hello has the one timer, which covers TLS too.
+            tls.setHandshakeTimeoutMillis(0);
             tls.setCloseNotifyFlushTimeout(500, TimeUnit.MILLISECONDS);
             pipeline.addLast("tls", tls);
         }

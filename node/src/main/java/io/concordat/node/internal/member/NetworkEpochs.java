@@ -160,6 +160,11 @@ public final class NetworkEpochs extends NodeEpochs {
     }
 
     @Override
+    public int openingThreads() {
+        return NodeDirectory.OPENING_THREADS;
+    }
+
+    @Override
     public void raiseFormat() throws IOException {
         directory.epochs().raiseFormat(data);
     }

@@ -44,6 +44,9 @@ import org.slf4j.LoggerFactory;
 /** Gives the engine the parts of a node for each epoch, and keeps its keys and its history. Thread-safe. */
 public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEpochs.class);
+    private static final String ELECTION_TIMEOUT = "raft.election-timeout";
+    /** The syncs and signatures of an election do not get cheaper. */
+    private static final int MOST_TURNS_FACTOR = 4;
 
     public final LastingParts parts;
     private final Configuration first;
@@ -184,6 +187,19 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     public final @Nullable Signer signer(Bytes publicKey) {
         Ed25519Key key = parts.keys().find(publicKey);
         return key == null ? null : new Ed25519Signer(key.seed());
+    }
+
+    /** A Raft group spends its turn waiting for a timeout. With slower timers, more groups fit into the same CPU time. */
+    @Override
+    public final int electionTurns() {
+        if (newest().roster().byzantine()) {
+            return ELECTION_TURNS;
+        }
+        Settings agreed = newest().settings();
+        long slower = ConfigKeys.duration(agreed, ELECTION_TIMEOUT)
+                .dividedBy(ConfigKeys.duration(Settings.NONE, ELECTION_TIMEOUT));
+        boolean beatsFollow = agreed.text("raft.heartbeat-interval", "").isEmpty();
+        return ELECTION_TURNS * (beatsFollow ? (int) Math.max(1, Math.min(MOST_TURNS_FACTOR, slower)) : 1);
     }
 
     @Override
