@@ -54,7 +54,7 @@ class LaggardsTest {
     }
 
     @Test
-    void aMemberThatDoesNotGainIsAwaitedATenthOfTheTime() {
+    void R97_aMemberThatDoesNotGainIsAwaitedATenthOfTheTime() {
         away(5);
 
         assertThat(run(200, index -> 7)).isEqualTo(20);
@@ -80,7 +80,7 @@ class LaggardsTest {
     }
 
     @Test
-    void aMemberThatPretendsToGainGetsItsAllowanceAndATenthOfTheTime() {
+    void R98_aMemberThatPretendsToGainGetsItsAllowanceAndATenthOfTheTime() {
         away(5);
         double awaited = 0;
         for (int round = 0; round < 300; round++) {
