@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The run whose classes {@code libexec/share-classes} stores: common commands, and nodes of both protocols that connect,
- * serve and restart. They share one process, because Java's AOT cache records only one.
+ * The run whose classes {@code libexec/share-classes} stores: common commands, and nodes of both protocols that
+ * connect, serve and restart. They share one process, because Java's AOT cache records only one.
  */
 final class Training {
     private static final List<String> COMMANDS =

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first connection of a JVM takes a third as long as the start of a node. So a command that waits for starting nodes
- * makes that connection meanwhile, to another member, and discards it.
+ * The first connection of a JVM takes a third as long as the start of a node. So a command that waits for starting
+ * nodes makes that connection meanwhile, to another member, and discards it.
  */
 final class ClientWarmUp implements NodeProcesses.LaunchCustomizer, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -189,7 +189,9 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
         return key == null ? null : new Ed25519Signer(key.seed());
     }
 
-    /** A Raft group spends its turn waiting for a timeout. With slower timers, more groups fit into the same CPU time. */
+    /**
+     * A Raft group spends its turn waiting for a timeout. With slower timers, more groups fit into the same CPU time.
+     */
     @Override
     public final int electionTurns() {
         if (newest().roster().byzantine()) {
