@@ -54,7 +54,7 @@ public final class GroupOpener {
         try {
             EpochHistory origin =
                     new EpochHistory(host.cluster(), epochs.first().roster());
-            EpochHistory deciding = Objects.requireNonNull(naming("0", () -> stored(origin)));
+            EpochHistory deciding = naming("0", () -> Objects.requireNonNull(stored(origin)));
             long newest = Math.max(deciding.epoch(), epochs.known().epoch());
             List<GroupDefinition> groups = configuration(deciding).groups();
             GroupDefinition main = groups.get(0);
@@ -74,11 +74,11 @@ public final class GroupOpener {
         }
     }
 
-    private interface Opening<T extends @Nullable Object> {
+    private interface Opening<T> {
         T run() throws IOException, StartRefused;
     }
 
-    private static <T extends @Nullable Object> T naming(String group, Opening<T> opening) throws StartRefused {
+    private static <T> T naming(String group, Opening<T> opening) throws StartRefused {
         try {
             return opening.run();
         } catch (StorageException e) {
