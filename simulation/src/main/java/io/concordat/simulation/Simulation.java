@@ -8,10 +8,12 @@ import io.concordat.simulation.internal.Shrinker;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
+import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.faults.HandoverCrashes;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.plan.SeededCpu;
 import io.concordat.simulation.internal.plan.SeededMix;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.world.FaultCounts;
@@ -109,6 +111,8 @@ public final class Simulation {
     /**
      * {@code all}, {@code none}, or names with commas between them, as on the command line. With {@code all}, an
      * administrator also changes the cluster in most seeds; with {@code changes} or {@code all,changes}, in every seed.
+     * {@code cpu} selects {@code slow-cpu}, {@code shared-cpu} and {@code cold-start}. A list that names any of them,
+     * and no changes, runs every seed on busy machines, which must show progress under load.
      */
     public Simulation faults(String names) {
         FaultSelection selection = FaultSelection.parse(names);
@@ -116,14 +120,18 @@ public final class Simulation {
             p.faults = selection.faults();
             p.changes = selection.changes();
             p.changesInEverySeed = selection.named();
+            p.cpuFaults = selection.cpu().faults();
+            p.cpuFaultsInEverySeed = selection.cpu().named();
         });
     }
 
     /** The names of the faults and changes that this simulation injects. */
     public List<String> faultNames() {
-        return Stream.concat(
+        return Stream.of(
                         plan.faults.stream().map(FaultKind::word),
+                        plan.cpuFaults.stream().sorted().map(CpuFault::word),
                         plan.possibleChanges().stream().map(ChangeKind::word))
+                .flatMap(words -> words)
                 .toList();
     }
 
@@ -281,6 +289,22 @@ public final class Simulation {
         });
     }
 
+    /** Each node has so many cores, and its work costs time in every seed. Otherwise a seed chooses one or two. */
+    public Simulation cores(int number) {
+        if (number < 1) {
+            throw new IllegalArgumentException("a node has at least one core, not " + number);
+        }
+        return changed(p -> p.cores = number);
+    }
+
+    /** The state machine needs a core for so long to execute a command. Work then costs time in every seed. */
+    public Simulation commandCost(Duration cost) {
+        if (cost.isNegative()) {
+            throw new IllegalArgumentException("the cost of a command must not be negative: " + cost);
+        }
+        return changed(p -> p.commandNanos = cost.toNanos());
+    }
+
     /** Sets the range of seeds; both ends are included. */
     public Simulation seeds(long first, long last) {
         return new Simulation(plan, first, last);
@@ -313,6 +337,6 @@ public final class Simulation {
 
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
-        return new SimulationRun(SeededMix.of(plan, seed), seed, behaviours).run();
+        return new SimulationRun(SeededMix.of(SeededCpu.of(plan, seed), seed), seed, behaviours).run();
     }
 }

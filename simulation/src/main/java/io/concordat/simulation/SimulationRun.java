@@ -12,6 +12,7 @@ import io.concordat.simulation.internal.faults.DifferingMembers;
 import io.concordat.simulation.internal.faults.FaultInjector;
 import io.concordat.simulation.internal.faults.Healing;
 import io.concordat.simulation.internal.faults.InvalidChanges;
+import io.concordat.simulation.internal.faults.ProgressWatch;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.restore.SeededRestores;
@@ -39,6 +40,7 @@ final class SimulationRun {
     private final FaultInjector faults;
     private final SimulatedClient.@Nullable HostileClient hostile;
     private final InvalidChanges invalidChanges;
+    private final @Nullable ProgressWatch progress;
     private boolean healing;
 
     /** @param behaviours one for each client */
@@ -49,12 +51,13 @@ final class SimulationRun {
         this.faults = new FaultInjector(cluster, clients);
         this.invalidChanges = new InvalidChanges(cluster, seed);
         this.hostile = plan.hostileClient ? new SimulatedClient.HostileClient(cluster, seed) : null;
+        this.progress = plan.load == null ? null : new ProgressWatch(cluster, plan.load, tally);
     }
 
     SimulationResult run() {
         VirtualTime time = cluster.time;
         start();
-        long end = cluster.plan.nanos;
+        long end = time.now() + cluster.plan.nanos;
         // Stops soon after the first violation: later ones are its consequences.
         while (time.now() < end && !cluster.invariants.checks.broken()) {
             time.runUntil(Math.min(end, time.now() + SLICE));
@@ -77,6 +80,9 @@ final class SimulationRun {
         clients.forEach(SimulatedClient::start);
         startClientsOfNewGroups(cluster.first());
         cluster.epochs.onInForce(this::startClientsOfNewGroups);
+        if (progress != null) {
+            progress.beforeFaults();
+        }
         cluster.time.after(BEFORE_FAULTS, null, Activity.CONTROL, faults::begin);
         invalidChanges.begin();
     }
@@ -130,6 +136,10 @@ final class SimulationRun {
     private void heal() {
         faults.differing().ifPresent(DifferingMembers::heal);
         Healing main = new Healing(cluster, clients);
+        if (progress != null) {
+            main.awaitConnections();
+            progress.afterFaults();
+        }
         main.recover();
         faults.changes().ifPresent(main::changeOnceMore);
         List<Healing> others = ofOtherGroups.stream()

@@ -27,7 +27,7 @@ public interface Trace {
     static Trace to(PrintStream out) {
         out.println("# seconds    virtual time");
         out.println("# who        1..N a node, above N a client, 0 the world (network, disks, faults)");
-        out.println("# what       loop timer pool connect deliver client disk fault workload control: what ran");
+        out.println("# what       loop timer pool connect deliver client disk fault workload control cpu: what ran");
         out.println("#            send role write apply execute answer attack: what it did");
         out.printf(Locale.ROOT, "%-12s %-4s %-10s %s%n", "seconds", "who", "what", "detail");
         return (nanos, process, what, detail) ->

@@ -50,6 +50,7 @@ import picocli.CommandLine.Spec;
             "  concordat sim --seeds 1..200 --faults all",
             "  concordat sim --seeds 1..50 --faults powercut,powercut-all --set log.sync=false   must find something",
             "  concordat sim --seeds 1..50 --faults changes,powercut",
+            "  concordat sim --protocol pbft --seeds 1..50 --faults all,cpu",
             "  concordat sim --protocol pbft --nodes 7 --seeds 1..50",
             "  concordat sim --protocol pbft --byzantine all --seeds 1..200",
             "  concordat sim --protocol pbft --byzantine any-field --hostile-client --seeds 1..20 --fields",
@@ -122,7 +123,10 @@ public final class SimCommand extends ResultCommand {
     @Option(
             names = "--faults",
             paramLabel = "all|LIST",
-            description = "Faults (default all). changes: an administrator changes the cluster, in every seed.")
+            description = {
+                "Faults (default all). changes: an administrator changes the cluster, in every seed.",
+                "cpu: every seed runs under load, with slow-cpu, shared-cpu and cold-start."
+            })
     private String faults = "all";
 
     @Option(
@@ -148,6 +152,18 @@ public final class SimCommand extends ResultCommand {
             paramLabel = "BYTES",
             description = "Per second, in each direction between two machines, such as 2MiB (default: no limit).")
     private @Nullable String bandwidth;
+
+    @Option(
+            names = "--cores",
+            paramLabel = "N",
+            description = "Of each node; work then costs time in every seed (default: the seed chooses).")
+    private @Nullable Integer cores;
+
+    @Option(
+            names = "--command-cost",
+            paramLabel = "TIME",
+            description = "How long the state machine needs a core for each command (default 0ms).")
+    private Duration commandCost = Duration.ZERO;
 
     @Option(
             names = "--set",
@@ -317,8 +333,10 @@ public final class SimCommand extends ResultCommand {
                     .sync(sync)
                     .distance(latency, bandwidth == null ? 0 : Units.bytes(bandwidth))
                     .timerDelay(timerDelay)
+                    .commandCost(commandCost)
                     .signatures(realSignatures ? Signatures.ED25519 : Signatures.HASHES);
-            Simulation chosen = onlyFaults == null ? simulation : simulation.onlyFaults(numbers(onlyFaults));
+            Simulation sized = cores == null ? simulation : simulation.cores(cores);
+            Simulation chosen = onlyFaults == null ? sized : sized.onlyFaults(numbers(onlyFaults));
             Simulation withClient = chosen.hostileClient(hostileClient);
             Simulation attacked = byzantine == null ? withClient : withByzantine(withClient, byzantine);
             return restricted(attacked);

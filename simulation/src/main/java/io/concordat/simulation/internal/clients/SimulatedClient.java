@@ -2,7 +2,6 @@ package io.concordat.simulation.internal.clients;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientSession;
@@ -17,6 +16,7 @@ import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
+import io.concordat.simulation.internal.monitor.PaddedCommands;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
@@ -43,6 +43,10 @@ public final class SimulatedClient {
 
     private static final long MILLI = 1_000_000;
     private static final int MAX_IN_FLIGHT = 16;
+
+    /** The pace in a busy seed, whose load must stay near half of the capacity. */
+    private static final long BESIDE_LOAD_MILLIS = 400;
+
     /** By then the cluster has its first leader. */
     private static final long FIRST_LEADER = 4_000 * MILLI;
 
@@ -89,31 +93,40 @@ public final class SimulatedClient {
             SimulatedCluster cluster, Tally tally, Supplier<ClientBehaviour> behaviours) {
         List<SimulatedClient> clients = new ArrayList<>();
         for (int i = 0; i < cluster.plan.clients; i++) {
-            clients.add(new SimulatedClient(cluster, SimulatedCluster.GROUP, i, tally, behaviours.get()));
+            clients.add(new SimulatedClient(
+                    cluster, SimulatedCluster.GROUP, cluster.machines.client(i), tally, behaviours.get()));
         }
         return clients;
     }
 
     /** The one client of another group. It has the key of the first client of group 0. */
     public static SimulatedClient ofGroup(SimulatedCluster cluster, int group, Tally tally) {
-        return new SimulatedClient(cluster, group, 0, tally, ClientBehaviour.CORRECT);
+        return new SimulatedClient(
+                cluster, group, cluster.machines.clientOfGroup(group), tally, ClientBehaviour.CORRECT);
     }
 
-    private SimulatedClient(SimulatedCluster cluster, int group, int number, Tally tally, ClientBehaviour behaviour) {
+    /** It has that key too, and sends only what {@link OpenLoad} gives it. */
+    static SimulatedClient ofLoad(SimulatedCluster cluster, int number, int group, Tally tally) {
+        SimulatedClient client = new SimulatedClient(
+                cluster, group, cluster.machines.clientOfLoad(number), tally, ClientBehaviour.CORRECT);
+        client.rest(true);
+        return client;
+    }
+
+    private SimulatedClient(SimulatedCluster cluster, int group, int machine, Tally tally, ClientBehaviour behaviour) {
         this.group = group;
         this.invariants = cluster.invariantsOf(group);
         this.cluster = cluster;
         this.behaviour = behaviour;
         // The last client neither floods nor stops reading: it must be served beside the others.
-        this.small = number > 0 && number == cluster.plan.clients - 1;
-        this.machine = group == SimulatedCluster.GROUP
-                ? cluster.machines.client(number)
-                : cluster.machines.clientOfGroup(group);
+        this.small = cluster.plan.clients > 1 && machine == cluster.machines.client(cluster.plan.clients - 1);
+        this.machine = machine;
         this.tally = tally;
         this.random = cluster.random.split();
         this.clock = new NodeClock(cluster.time, random.nextLong() >>> 4);
         // Stale answers appear when one client reads quickly on one side while another writes on the other.
-        this.pace = (random.chance(0.3) ? random.between(4, 15) : random.between(10, 150)) * MILLI;
+        long millis = random.chance(0.3) ? random.between(4, 15) : random.between(10, 150);
+        this.pace = (cluster.plan.load == null ? millis : BESIDE_LOAD_MILLIS) * MILLI;
         this.reads = random.between(1, 9) / 10.0;
         this.readsFromAnyNode = random.chance(0.5);
         this.incarnation = new Incarnation(machine, 0, name());
@@ -167,15 +180,15 @@ public final class SimulatedClient {
         inFlight = 0;
         session = null;
         opening = false;
-        Signer key =
-                cluster.plan.signatures.signer(group == SimulatedCluster.GROUP ? machine : cluster.machines.client(0));
+        boolean hasOwnKey = machine < cluster.machines.hostile();
+        Signer key = cluster.plan.signatures.signer(hasOwnKey ? machine : cluster.machines.client(0));
         client = cluster.newClient(
                 cluster.network.dialer(machine, next, key.publicKey()),
                 key,
                 group,
                 new SimulatedRuntime(cluster.time, next, clock, random.split()),
                 task -> cluster.time.after(1 + random.nextLong(20_000), next, Activity.WORKLOAD, task));
-        if (cluster.services && group == SimulatedCluster.GROUP) {
+        if (cluster.services && hasOwnKey) {
             services = new SimulatedServiceClient(
                     client, next.toString(), cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT), invariants.locks);
             limiter = cluster.plan.limiter ? new SimulatedLimiterClient(client, invariants.rates) : null;
@@ -218,7 +231,7 @@ public final class SimulatedClient {
             client().openSession(Duration.ofMillis(random.between(2_000, 15_000)), Duration.ofNanos(timeout))
                     .whenComplete((opened, failure) -> {
                         for (int c = 0; opened != null && c < commandsEach; c++) {
-                            submit(opened, timeout, outcome -> {});
+                            submit(opened, 0, timeout, outcome -> {});
                         }
                         if (opened != null) {
                             opened.close(Duration.ofSeconds(2));
@@ -316,19 +329,24 @@ public final class SimulatedClient {
 
     /** Submits a new command; refused without a session, which is opened then. */
     public void write(long timeoutNanos, Consumer<Outcome> then) {
+        write(0, timeoutNanos, then);
+    }
+
+    /** As above, and {@code padding} bytes longer. */
+    void write(int padding, long timeoutNanos, Consumer<Outcome> then) {
         ClientSession open = session;
         if (open == null || !open.usable()) {
             openSession(timeoutNanos);
             then.accept(new Outcome.Refused("NO_SESSION", "not open yet"));
             return;
         }
-        submit(open, timeoutNanos, then);
+        submit(open, padding, timeoutNanos, then);
     }
 
-    private void submit(ClientSession open, long timeoutNanos, Consumer<Outcome> then) {
+    private void submit(ClientSession open, int padding, long timeoutNanos, Consumer<Outcome> then) {
         long id = machine * 1_000_000_000L + ++commands;
         Bytes command = cluster.plan.workload.command().next(random);
-        Bytes sent = new ByteWriter(16).u64(id).raw(command).toBytes();
+        Bytes sent = PaddedCommands.of(id, padding, command);
         long begun = begin();
         long sentAt = cluster.time.now();
         behaviour.submit(open, sent, Duration.ofNanos(timeoutNanos), sentAt).whenComplete((outcome, failure) -> {

@@ -14,6 +14,7 @@ import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.runtime.HostRuntime;
+import io.concordat.simulation.internal.cpu.ChargedSigner;
 import io.concordat.simulation.internal.monitor.ObservedMachine;
 import io.concordat.simulation.internal.plan.Machines;
 import io.concordat.simulation.internal.time.Incarnation;
@@ -122,20 +123,19 @@ final class SimulatedEpochHost implements EpochHost {
 
     private HostedGroup hosted(Configuration configuration, GroupDefinition group) {
         int build = Configurations.build(group);
-        return new HostedGroup(
-                group.id(),
-                group.name(),
-                () -> new ObservedMachine(
+        return new HostedGroup(group.id(), group.name(), () -> new ObservedMachine(
                         node.machines(group.id()),
                         group.id() == SimulatedWorld.GROUP ? world.newServices(configuration, build) : null,
                         build,
                         configuration.epoch(),
-                        node.monitor(group.id())));
+                        node.monitor(group.id()))
+                .chargedTo(incarnation.cpu()));
     }
 
     @Override
     public @Nullable Signer signer(Bytes publicKey) {
-        return node.files.signer(publicKey);
+        Signer key = node.files.signer(publicKey);
+        return key == null ? null : new ChargedSigner(key, incarnation.cpu());
     }
 
     @Override

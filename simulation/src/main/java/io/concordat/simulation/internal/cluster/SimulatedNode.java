@@ -17,11 +17,15 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
+import io.concordat.simulation.internal.cpu.BilledProcess;
+import io.concordat.simulation.internal.cpu.Costs;
+import io.concordat.simulation.internal.cpu.MachineCpu;
 import io.concordat.simulation.internal.disk.OpenDisk;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.monitor.ReplicaMonitor;
 import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
@@ -35,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -56,6 +61,7 @@ public final class SimulatedNode {
     private final Map<Integer, Supplier<StateMachine>> machines = new TreeMap<>();
     private final SimulatedWorld world;
     private final boolean byzantine;
+    private final @Nullable MachineCpu cpu;
     private Incarnation incarnation;
     private @Nullable SimulatedEpochHost epochs;
     private @Nullable ReplicaHost host;
@@ -63,6 +69,7 @@ public final class SimulatedNode {
     private boolean mayFail;
     private boolean destroyed;
     private boolean lossAsLearner;
+    private boolean hasLostState;
 
     /** @param history in the files with which it is set up */
     SimulatedNode(int number, SimulatedWorld world, EpochHistory history) {
@@ -72,6 +79,8 @@ public final class SimulatedNode {
         clock.late(world.plan.lateNanos);
         this.files = new NodeFiles(number, world.plan.signatures, history);
         this.byzantine = world.byzantine.contains(number);
+        Costs costs = world.plan.costs;
+        this.cpu = costs == null || byzantine ? null : new MachineCpu(world.time, world.plan.cores, costs);
         for (int group = 0; group < world.possibleGroups(); group++) {
             monitors.add(new ReplicaMonitor(number, group, world));
         }
@@ -83,6 +92,16 @@ public final class SimulatedNode {
                 DiskImage.all(monitors.stream().map(ReplicaMonitor::image).toList()));
         this.incarnation = new Incarnation(number, 0, name());
         incarnation.end();
+    }
+
+    /** Empty if its work is free: in seeds without CPUs, and for a Byzantine replica. */
+    public Optional<MachineCpu> cpu() {
+        return Optional.ofNullable(cpu);
+    }
+
+    /** At any time in this seed. */
+    public boolean hasLostState() {
+        return hasLostState;
     }
 
     private String name() {
@@ -139,6 +158,7 @@ public final class SimulatedNode {
     /** The disk may have lost its last records. */
     public void damaged() {
         lossAsLearner |= !votes();
+        hasLostState = true;
     }
 
     /** The disk is empty, or an older copy. */
@@ -245,6 +265,7 @@ public final class SimulatedNode {
         host = null;
         epochs = null;
         Incarnation next = new Incarnation(number, incarnation.number() + 1, name());
+        cpu().ifPresent(own -> next.runOn(new BilledProcess(world.time, next, own)));
         incarnation = next;
         mayFail = byzantine || disk.faults().failNextSync;
         world.time.after(0, next, Activity.CONTROL, () -> boot(next));
@@ -314,6 +335,7 @@ public final class SimulatedNode {
 
         @Override
         public boolean verify(Bytes publicKey, Bytes message, Bytes signature) {
+            incarnation.cpu().charge(Work.CHECK, 1);
             if (world.decisions.isClient(publicKey)) {
                 return verifier.verify(publicKey, message, signature); // the limit of a batch bounds these
             }

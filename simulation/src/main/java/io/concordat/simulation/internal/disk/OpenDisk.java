@@ -11,6 +11,7 @@ import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.simulation.internal.disk.DiskContents.SlotContents;
 import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.io.IOException;
 import java.util.List;
@@ -148,6 +149,7 @@ public final class OpenDisk implements Disk {
             if (shortOfSpace() && !spendsReserve) {
                 throw new IOException("only the reserve of the disk is left");
             }
+            incarnation.cpu().charge(Work.BYTE, bytes.length());
             content.write(name, bytes);
         }
 
@@ -250,6 +252,11 @@ public final class OpenDisk implements Disk {
                 return;
             }
             disk.contents.write(List.copyOf(changes));
+            for (Change change : changes) {
+                if (change instanceof Change.Put put) {
+                    incarnation.cpu().charge(Work.BYTE, put.value().length());
+                }
+            }
             syncs++;
             long done = disk.faults().syncDone(now, disk.syncNanos());
             if (disk.faults().failNextSync) {

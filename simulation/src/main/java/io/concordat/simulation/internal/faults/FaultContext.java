@@ -136,20 +136,28 @@ final class FaultContext {
 
     /** Counts a fault of {@code node}. Call it before the fault, while the role is still known. */
     void count(FaultKind kind, SimulatedNode node) {
-        count(kind, node.role(), node.number);
+        count(kind.word(), node);
+    }
+
+    void count(String fault, SimulatedNode node) {
+        count(fault, node.role(), node.number);
+    }
+
+    void count(String fault) {
+        count(fault, "world", 0);
     }
 
     /** Counts a fault that belongs to no single node. */
     void count(FaultKind kind) {
-        count(kind, "world", 0);
+        count(kind.word());
     }
 
-    private void count(FaultKind kind, String role, int process) {
-        tally.count(kind, role);
-        String what = kind.word() + (process == 0 ? "" : " of node " + process + ", a " + role);
+    private void count(String fault, String role, int process) {
+        tally.count(fault, role);
+        String what = fault + (process == 0 ? "" : " of node " + process + ", a " + role);
         list.add(new InjectedFault(number, what, cluster.time.now()));
         if (cluster.tracer.on()) {
-            cluster.tracer.line(process, "fault", kind.word() + " role=" + role);
+            cluster.tracer.line(process, "fault", fault + " role=" + role);
         }
     }
 

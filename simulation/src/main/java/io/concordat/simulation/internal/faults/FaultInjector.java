@@ -8,6 +8,7 @@ import io.concordat.simulation.SimulationResult.InjectedFault;
 import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.cpu.MachineCpu;
 import io.concordat.simulation.internal.plan.SeededSettings;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
@@ -89,6 +90,9 @@ public final class FaultInjector {
         }
         if (!kinds.isEmpty()) {
             next();
+        }
+        if (!cluster.plan.cpuFaults.isEmpty()) {
+            new CpuFaults(context).begin();
         }
         differing().ifPresent(DifferingMembers::begin);
         if (changes != null) {
@@ -334,6 +338,7 @@ public final class FaultInjector {
         }
         network.healAll();
         for (SimulatedNode node : cluster.nodes) {
+            node.cpu().ifPresent(MachineCpu::heal);
             node.clock.drift(0);
             node.clock.late(cluster.plan.lateNanos);
             node.incarnation().disarm();

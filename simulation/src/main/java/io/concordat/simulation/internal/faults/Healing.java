@@ -215,6 +215,22 @@ public final class Healing {
      * fail. What lasts longer than its bound is not a remnant, and the cluster must cope with it.
      */
     private void awaitRemnants() {
+        awaitLateEffects();
+        long decided = nodes().stream().mapToLong(this::executed).max().orElse(0);
+        awaitRemnant(() -> connected() && nodes().stream().allMatch(n -> !n.votes() || executed(n) >= decided));
+    }
+
+    /** As {@link #awaitRemnants}, but replicas may still be behind. */
+    public void awaitConnections() {
+        awaitLateEffects();
+        time.runUntil(nodes().stream()
+                .mapToLong(n -> n.incarnation().frozenUntil())
+                .max()
+                .orElse(0));
+        awaitRemnant(this::connected);
+    }
+
+    private void awaitLateEffects() {
         long last = clients.stream().mapToLong(SimulatedClient::pausedUntil).reduce(time.now(), Math::max);
         for (SimulatedNode node : nodes()) {
             last = Math.max(last, node.disk.faults().lastReturn());
@@ -224,11 +240,11 @@ public final class Healing {
             }
         }
         time.runUntil(last);
+    }
+
+    private void awaitRemnant(BooleanSupplier gone) {
         long until = time.now() + REMNANTS_BOUND;
-        long decided = nodes().stream().mapToLong(this::executed).max().orElse(0);
-        while (!(connected() && nodes().stream().allMatch(n -> !n.votes() || executed(n) >= decided))
-                && time.now() < until
-                && !invariants.checks.broken()) {
+        while (!gone.getAsBoolean() && time.now() < until && !invariants.checks.broken()) {
             time.runUntil(time.now() + 50 * MILLI);
         }
     }

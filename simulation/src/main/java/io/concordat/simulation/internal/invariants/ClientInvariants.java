@@ -174,7 +174,8 @@ public final class ClientInvariants {
                         + MAX_WAIT_NANOS / 1_000_000);
     }
 
-    private static boolean executed(Outcome outcome) {
+    /** Also if the engine has undone it. */
+    public static boolean executed(Outcome outcome) {
         return outcome instanceof Outcome.Reply
                 || (outcome instanceof Outcome.Refused refused && UNDONE.contains(refused.code()));
     }

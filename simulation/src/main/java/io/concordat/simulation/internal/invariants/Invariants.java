@@ -21,6 +21,7 @@ public final class Invariants {
     public final RateAdmissions rates;
     public final StateInvariants states;
     public final MachineInvariants machine;
+    public final ProgressInvariants progress;
     /** Indexes continue over epochs, so all epochs share the state roots. */
     private final TreeMap<Long, Bytes> roots = new TreeMap<>();
 
@@ -34,6 +35,7 @@ public final class Invariants {
         locks = new LockHolders(checks);
         rates = new RateAdmissions(checks, now);
         states = new StateInvariants(checks);
+        progress = new ProgressInvariants(checks);
     }
 
     /** Leaders, quorums and promises count per epoch. Its log begins after {@code boundary}. */

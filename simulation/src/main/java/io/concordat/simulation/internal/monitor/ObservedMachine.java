@@ -7,15 +7,15 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
-import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
 import io.concordat.services.Services;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.machines.IntendedFailure;
 import io.concordat.simulation.internal.machines.RegisterMachine;
+import io.concordat.simulation.internal.time.ProcessCpu;
+import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * saw: so clients can compare what they receive with what was executed.
  */
 public final class ObservedMachine implements StateMachine {
-    private static final int ID_LENGTH = 8;
+
     private static final Bytes MACHINE = Bytes.utf8("m");
     private static final Bytes COUNTERS = Bytes.utf8("c");
     /** What a state has seen last. Only the state itself can tell that, after a handover or a snapshot. */
@@ -37,8 +37,6 @@ public final class ObservedMachine implements StateMachine {
 
     private static final Bytes LAST_TIME = Bytes.utf8("last time");
     private static final Bytes SERVICES = Bytes.utf8("s");
-    /** Of a command that no correct client has sent. */
-    private static final long HOSTILE = -1;
 
     private final Supplier<StateMachine> source;
     private final ReplicaMonitor monitor;
@@ -51,6 +49,7 @@ public final class ObservedMachine implements StateMachine {
     private final long epoch;
     private @Nullable KeyedState counters;
     private Bytes lastCommand = Bytes.EMPTY;
+    private ProcessCpu cpu = ProcessCpu.FREE;
 
     /**
      * @param build above 0 it has other services or, without services, counts its calls in the state
@@ -67,6 +66,11 @@ public final class ObservedMachine implements StateMachine {
         this.invariants = monitor.invariants();
         this.node = monitor.node();
         this.reports = new CallReports(invariants);
+    }
+
+    public ObservedMachine chargedTo(ProcessCpu own) {
+        cpu = own;
+        return this;
     }
 
     @Override
@@ -137,8 +141,9 @@ public final class ObservedMachine implements StateMachine {
     @Override
     public Bytes apply(Command command) {
         long index = command.index();
-        long id = id(command.bytes());
-        Bytes inner = withoutId(command.bytes());
+        long id = PaddedCommands.id(command.bytes());
+        Bytes inner = PaddedCommands.command(command.bytes());
+        cpu.charge(Work.COMMAND, 1);
         enter(command.clusterNanos());
         CommandPosition position = reports.executes(command);
         lastCommand = command.bytes();
@@ -181,28 +186,16 @@ public final class ObservedMachine implements StateMachine {
         return !command.isEmpty() && command.get(0) != 0;
     }
 
-    private static long id(Bytes command) {
-        try {
-            return new ByteReader(command).u64();
-        } catch (MalformedException e) {
-            return HOSTILE;
-        }
-    }
-
-    private static Bytes withoutId(Bytes command) {
-        return command.length() < ID_LENGTH ? Bytes.EMPTY : command.slice(ID_LENGTH, command.length() - ID_LENGTH);
-    }
-
     @Override
     public boolean onlyAdds(Bytes command) {
-        return machine.onlyAdds(withoutId(command));
+        return machine.onlyAdds(PaddedCommands.command(command));
     }
 
     /** The engine asks only when it undoes the command. */
     @Override
     public boolean keyedOnly(Bytes command) {
         reports.lastCallIsUndone();
-        return forMachine(command) && machine.keyedOnly(withoutId(command));
+        return forMachine(command) && machine.keyedOnly(PaddedCommands.command(command));
     }
 
     @Override
@@ -219,7 +212,7 @@ public final class ObservedMachine implements StateMachine {
     public boolean isFast(Bytes request) {
         return invariants.clients.isQuery(request)
                 ? machine.isFast(request)
-                : forMachine(request) && machine.isFast(withoutId(request));
+                : forMachine(request) && machine.isFast(PaddedCommands.command(request));
     }
 
     private boolean forMachine(Bytes command) {

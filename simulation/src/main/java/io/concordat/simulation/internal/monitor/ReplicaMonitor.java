@@ -16,6 +16,7 @@ import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
+import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
@@ -118,6 +119,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
     /** Whether it runs a protocol; a learner does not. */
     public boolean running() {
         return protocol != null;
+    }
+
+    /** Null while it runs no protocol. */
+    public Protocol.@Nullable Status status() {
+        return protocol == null ? null : protocol.status();
     }
 
     /** Null between handovers. */
@@ -411,6 +417,9 @@ public final class ReplicaMonitor implements DiskImage.Listener {
                 ofCorrectClients.forEach(bundle -> invariants.execution.proposed(index, bundle));
                 invariants.clients.agreed(entry.batch().proposedNanos(), ofCorrectClients);
                 invariants.execution.paced(index, entry.batch().proposedNanos());
+                if (world.plan.load != null) {
+                    invariants.progress.ordered(index, ofCorrectClients);
+                }
             }
             entry.batch()
                     .bundles()
@@ -584,6 +593,16 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         @Override
         public void keepLogAfter(long index) {
             inner.keepLogAfter(index);
+        }
+
+        @Override
+        public List<MemberProgress> progressOfVoters() {
+            return inner.progressOfVoters();
+        }
+
+        @Override
+        public long longestPauseNanos() {
+            return inner.longestPauseNanos();
         }
 
         @Override

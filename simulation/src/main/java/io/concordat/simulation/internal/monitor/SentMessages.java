@@ -4,6 +4,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.internal.epoch.EpochMessage;
+import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Message;
 import io.concordat.raft.RaftMessage.RequestVote;
@@ -41,7 +42,7 @@ public final class SentMessages {
                 monitor.trace("send", "to=" + to + where + " " + epoch.decode(envelope));
             }
             if (correct) {
-                audit(envelope, epoch);
+                audit(to, envelope, epoch);
             }
         } catch (MalformedException | BadSignatureException e) {
             if (correct) {
@@ -53,7 +54,8 @@ public final class SentMessages {
         }
     }
 
-    private void audit(Envelope envelope, ObservedEpoch epoch) throws MalformedException, BadSignatureException {
+    private void audit(int to, Envelope envelope, ObservedEpoch epoch)
+            throws MalformedException, BadSignatureException {
         long synced = monitor.image().epoch();
         if (envelope.kind() >= EpochMessage.FIRST_KIND) {
             Message message = epoch.decode(envelope);
@@ -74,6 +76,17 @@ public final class SentMessages {
                 replication.sent(node, message, monitor.image());
             }
             countVote(message, replication);
+            if (message instanceof NewView begun) {
+                countNewView(to, begun);
+            }
+        }
+    }
+
+    /** A Byzantine member may ask for it again and again. */
+    private void countNewView(int to, NewView message) {
+        long connection = world.network.reliableConnection(node, to);
+        if (world.plan.load != null && connection != 0 && !world.byzantine.contains(to)) {
+            monitor.invariants().progress.sendsNewView(node, to, message.term(), connection);
         }
     }
 

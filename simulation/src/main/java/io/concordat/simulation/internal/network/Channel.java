@@ -2,10 +2,12 @@ package io.concordat.simulation.internal.network;
 
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.transport.Frame;
 import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +25,7 @@ final class Channel {
     private final SimulatedLink link;
     private final End end;
     private final int maxBytes;
+    private final Executor socket;
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
     private final ArrayDeque<Frame> unsent = new ArrayDeque<>();
     private long earliest;
@@ -40,6 +43,7 @@ final class Channel {
         this.link = link;
         this.end = end;
         this.maxBytes = maxBytes;
+        this.socket = end.incarnation.cpu().newSocket();
     }
 
     /** No frame arrives before {@code at}: the receiver must learn of the connection first. */
@@ -96,10 +100,11 @@ final class Channel {
             arrival = earliest;
         }
         link.arrives(arrival);
-        time.at(arrival, end.incarnation, end.activity, () -> arrived(frame));
+        Runnable read = () -> socket.execute(() -> arrived(frame));
+        time.at(arrival, end.incarnation, end.activity, read);
         if (lossy && random.chance(link.faults().duplicate)) {
             bytesInFlight += bytes;
-            time.at(arrival + random.nextLong(20_000_000), end.incarnation, end.activity, () -> arrived(frame));
+            time.at(arrival + random.nextLong(20_000_000), end.incarnation, end.activity, read);
         }
         return true;
     }
@@ -117,6 +122,7 @@ final class Channel {
 
     private void deliver(Frame frame) {
         bytesInFlight -= frame.length();
+        end.incarnation.cpu().charge(Work.BYTE, frame.length());
         end.receiver.accept(frame);
     }
 
@@ -127,7 +133,7 @@ final class Channel {
     void resume() {
         if (paused) {
             paused = false;
-            time.after(1_000, end.incarnation, end.activity, this::drain);
+            time.after(1_000, end.incarnation, end.activity, () -> socket.execute(this::drain));
         }
     }
 

@@ -3,10 +3,12 @@ package io.concordat.simulation.internal.network;
 import io.concordat.bytes.Bytes;
 import io.concordat.simulation.internal.network.SimulatedNetwork.NodeEndpoint;
 import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
+import java.util.concurrent.Executor;
 
 /** A connection between the incarnations of a client and a node. It is reliable and in order until it ends. */
 final class ClientLink {
@@ -17,6 +19,7 @@ final class ClientLink {
     private final NodeEndpoint node;
     private final Channel toNode;
     private final Channel toClient;
+    private final Executor outbox;
     private final NodeSide nodeSide = new NodeSide();
     private boolean accepted;
     private boolean closed;
@@ -28,6 +31,7 @@ final class ClientLink {
         this.network = network;
         this.client = client;
         this.node = node;
+        this.outbox = node.incarnation.cpu().newOutbox();
         Runnable damaged = () -> close("damaged frame");
         this.toNode = network.channel(
                 client.machine,
@@ -131,14 +135,17 @@ final class ClientLink {
         @Override
         public void send(Frame frame) {
             node.incarnation.effect();
-            if (!toClient.send(frame, false)) {
-                ClientLink.this.close("the client does not read");
-            }
+            node.incarnation.cpu().charge(Work.BYTE, frame.length());
+            outbox.execute(() -> {
+                if (!toClient.send(frame, false)) {
+                    ClientLink.this.close("the client does not read");
+                }
+            });
         }
 
         @Override
         public void close(String reason) {
-            ClientLink.this.close(reason);
+            outbox.execute(() -> ClientLink.this.close(reason));
         }
 
         @Override

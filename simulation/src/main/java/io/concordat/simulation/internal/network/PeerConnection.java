@@ -1,13 +1,16 @@
 package io.concordat.simulation.internal.network;
 
 import io.concordat.simulation.internal.network.SimulatedNetwork.NodeEndpoint;
+import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerReceiver;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerConnection {
     final boolean comparedSettings;
+    final long number;
     private final SimulatedNetwork network;
     private final Side first;
     private final Side second;
@@ -24,7 +28,8 @@ final class PeerConnection {
     private final class Side {
         final NodeEndpoint endpoint;
         final int node;
-        final List<Channel> outgoing = new ArrayList<>();
+        final Map<Lane, Channel> outgoing = new EnumMap<>(Lane.class);
+        final Map<Lane, Executor> outboxes = new EnumMap<>(Lane.class);
         boolean connected;
 
         Side(NodeEndpoint endpoint) {
@@ -48,7 +53,8 @@ final class PeerConnection {
                                 },
                                 () -> network.broken(PeerConnection.this, false, false)));
                 flow.channel = channel;
-                outgoing.add(channel);
+                outgoing.put(lane, channel);
+                outboxes.put(lane, endpoint.incarnation.cpu().newOutbox());
             }
         }
 
@@ -82,6 +88,7 @@ final class PeerConnection {
 
     PeerConnection(SimulatedNetwork network, NodeEndpoint first, NodeEndpoint second, boolean comparedSettings) {
         this.comparedSettings = comparedSettings;
+        this.number = network.nextConnection();
         this.network = network;
         this.first = new Side(first);
         this.second = new Side(second);
@@ -110,7 +117,7 @@ final class PeerConnection {
         }
         PeerHello reply = second.endpoint.peers().hello(first.node);
         long arrival = network.time.now() + network.latency(second.node, first.node);
-        second.outgoing.forEach(c -> c.notBefore(arrival + 1));
+        second.outgoing.values().forEach(c -> c.notBefore(arrival + 1));
         network.time.at(arrival, first.endpoint.incarnation, Activity.CONNECT, () -> {
             if (!closed) {
                 first.connected = true;
@@ -136,7 +143,9 @@ final class PeerConnection {
     void send(int from, Lane lane, Frame frame) {
         Side side = first.node == from ? first : second;
         if (side.connected && !closed) {
-            side.outgoing.get(lane.ordinal()).send(frame, true);
+            side.endpoint.incarnation.cpu().charge(Work.BYTE, frame.length());
+            Channel channel = Objects.requireNonNull(side.outgoing.get(lane));
+            Objects.requireNonNull(side.outboxes.get(lane)).execute(() -> channel.send(frame, true));
         }
     }
 
@@ -146,8 +155,8 @@ final class PeerConnection {
             return;
         }
         closed = true;
-        first.outgoing.forEach(Channel::close);
-        second.outgoing.forEach(Channel::close);
+        first.outgoing.values().forEach(Channel::close);
+        second.outgoing.values().forEach(Channel::close);
         first.disconnect(second.node, resetAtFirst);
         second.disconnect(first.node, resetAtSecond);
     }

@@ -38,6 +38,7 @@ public final class SimulatedNetwork {
     private final List<PeerConnection> connections = new ArrayList<>();
     private final List<ClientLink> clientLinks = new ArrayList<>();
     private final Set<Integer> ordinaryClients = new TreeSet<>();
+    private long connectionsSoFar;
     private Admission admission = (a, b) -> true;
     private NetworkObserver observer = (from, to, frame) -> {};
 
@@ -119,6 +120,18 @@ public final class SimulatedNetwork {
                 && one != null
                 && other != null
                 && connection.joins(one, other);
+    }
+
+    /** The number of the connection that will deliver what {@code from} sends now; 0 if that may be lost. */
+    public long reliableConnection(int from, int to) {
+        PeerConnection connection = between(from, to);
+        SimulatedLink.Faults faults = link(from, to).faults();
+        boolean reliable = !faults.cut && faults.loss == 0 && faults.bytesPerSecond == 0;
+        return connection != null && reliable && connected(from, to) ? connection.number : 0;
+    }
+
+    long nextConnection() {
+        return ++connectionsSoFar;
     }
 
     /** The process on {@code node} has crashed; its kernel resets its connections. */

@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.plan;
 
 import io.concordat.simulation.FaultKind;
+import io.concordat.simulation.internal.cpu.CpuFault;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,13 +16,18 @@ import java.util.stream.Stream;
  *
  * @param named whether the list names changes, so that every seed has some. {@code all} leaves some seeds in epoch 0
  */
-public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boolean named) {
+public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boolean named, CpuSelection cpu) {
     private static final String CHANGES = "changes";
+    private static final String CPU = "cpu";
+
+    /** @param named whether the list names them, so that every seed has them. {@code all} leaves most seeds without */
+    public record CpuSelection(Set<CpuFault> faults, boolean named) {}
 
     /** Throws {@link IllegalArgumentException} for an unknown name. */
     public static FaultSelection parse(String text) {
         Set<FaultKind> faults = EnumSet.noneOf(FaultKind.class);
         Set<ChangeKind> named = EnumSet.noneOf(ChangeKind.class);
+        Set<CpuFault> cpu = EnumSet.noneOf(CpuFault.class);
         List<String> words = text.equals("none")
                 ? List.of()
                 : Arrays.stream(text.split(",", -1)).map(String::strip).toList();
@@ -32,19 +38,29 @@ public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boo
             List<ChangeKind> someChanges = Arrays.stream(ChangeKind.values())
                     .filter(kind -> word.equals(CHANGES) || word.equals(kind.word()))
                     .toList();
-            if (someFaults.isEmpty() && someChanges.isEmpty()) {
+            List<CpuFault> ofCpus = Arrays.stream(CpuFault.values())
+                    .filter(kind -> word.equals(CPU) || word.equals(kind.word()))
+                    .toList();
+            if (someFaults.isEmpty() && someChanges.isEmpty() && ofCpus.isEmpty()) {
                 throw new IllegalArgumentException("no fault is called '" + word + "'; there are " + names());
             }
             faults.addAll(someFaults);
             named.addAll(someChanges);
+            cpu.addAll(ofCpus);
         }
-        boolean implied = named.isEmpty() && words.contains("all");
-        return new FaultSelection(inOrder(faults), implied ? EnumSet.allOf(ChangeKind.class) : named, !named.isEmpty());
+        boolean implied = named.isEmpty() && cpu.isEmpty() && words.contains("all");
+        return new FaultSelection(
+                inOrder(faults),
+                implied ? EnumSet.allOf(ChangeKind.class) : named,
+                !named.isEmpty(),
+                new CpuSelection(cpu, !cpu.isEmpty()));
     }
 
     private static String names() {
         return Stream.of(
                         FaultKind.ALL.stream().map(FaultKind::word),
+                        Stream.of(CPU),
+                        Arrays.stream(CpuFault.values()).map(CpuFault::word),
                         Stream.of(CHANGES),
                         Arrays.stream(ChangeKind.values()).map(ChangeKind::word))
                 .flatMap(words -> words)

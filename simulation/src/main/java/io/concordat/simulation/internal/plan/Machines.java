@@ -14,6 +14,9 @@ public record Machines(int nodes, int clients, int others) {
     private static final long KEY_GENERATION = 1_000_000;
 
     public static Machines of(SimulationPlan plan, boolean changing) {
+        if (plan.load != null) {
+            return new Machines(plan.nodes, plan.clients, plan.clients + plan.load.groups() + plan.load.clients());
+        }
         return changing
                 ? new Machines(plan.nodes + SPARE_NODES, plan.clients, plan.clients + GROUPS + 1 + ADMINISTRATORS)
                 : new Machines(plan.nodes, plan.clients, plan.clients + (plan.hostileClient ? 1 : 0));
@@ -37,6 +40,11 @@ public record Machines(int nodes, int clients, int others) {
     /** Each group but group 0 has one client. */
     public int clientOfGroup(int group) {
         return hostile() + group;
+    }
+
+    /** Of the load of a busy seed; {@code number} counts from 0. */
+    public int clientOfLoad(int number) {
+        return nodes + others - number;
     }
 
     /** Its keys are enrolled and revoked. */

@@ -21,6 +21,9 @@ public record SeededChanges(List<ChangeKind> kinds, int groups, boolean idleGrou
 
     public static SeededChanges draw(SimulationPlan plan, long seed) {
         RandomSource random = new SeededRandom(seed ^ OWN_SEED);
+        if (plan.load != null) {
+            return new SeededChanges(List.of(), plan.load.groups(), true, Revisions.NEWEST);
+        }
         List<ChangeKind> allowed = plan.possibleChanges();
         if (allowed.isEmpty() || (random.chance(0.25) && !plan.changesInEverySeed)) {
             return new SeededChanges(List.of(), 1, false, Revisions.NEWEST);

@@ -5,6 +5,7 @@ import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.FaultKind;
+import io.concordat.simulation.internal.cpu.Load;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,6 +62,11 @@ public final class SeededSettings {
      * BUSY, dropped work and disconnected readers meet all other faults.
      */
     public static Limits limits(SimulationPlan plan, long seed, boolean changing) {
+        if (plan.load != null) {
+            return Limits.DEFAULTS.with(Map.of(
+                    "bundleBytes", Limits.DEFAULTS.bundleBytes() / Load.SCALE,
+                    "batchBytes", Limits.DEFAULTS.batchBytes() / Load.SCALE));
+        }
         RandomSource random = new SeededRandom(seed ^ LIMITS_SEED);
         boolean tight = plan.faults.contains(FaultKind.CLIENT_FLOOD) && random.chance(0.5);
         Limits limits = tight ? Limits.DEFAULTS.with(TIGHT) : Limits.DEFAULTS;
@@ -79,7 +85,7 @@ public final class SeededSettings {
     /** Another number of sessions decides how many ended ones the state keeps. */
     public static Limits other(Limits limits, SimulationPlan plan) {
         // An adversary that has more sessions than a lower limit allows would rightly keep all others out.
-        return plan.byzantineNodes > 0 || plan.hostileClient
+        return plan.byzantineNodes > 0 || plan.hostileClient || plan.load != null
                 ? limits.with(Map.of("sessions", limits.sessions() + 1))
                 : withFewSessions(limits, plan);
     }

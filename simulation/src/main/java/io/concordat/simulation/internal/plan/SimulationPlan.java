@@ -9,6 +9,9 @@ import io.concordat.simulation.Signatures;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Trace;
 import io.concordat.simulation.Workload;
+import io.concordat.simulation.internal.cpu.Costs;
+import io.concordat.simulation.internal.cpu.CpuFault;
+import io.concordat.simulation.internal.cpu.Load;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -26,6 +29,21 @@ public final class SimulationPlan implements Cloneable {
     public Set<FaultKind> faults = FaultKind.ALL;
     public Set<ChangeKind> changes = Set.of();
     public boolean changesInEverySeed;
+
+    public Set<CpuFault> cpuFaults = Set.of();
+    public boolean cpuFaultsInEverySeed;
+
+    /** Of each node; 0 lets the seed choose. */
+    public int cores;
+
+    public long commandNanos;
+
+    /** {@link SeededCpu} chooses them; null while work is free. */
+    public @Nullable Costs costs;
+
+    /** Null unless the seed is a busy one. */
+    public @Nullable Load load;
+
     /** By number; null for all. */
     public @Nullable Set<Integer> onlyFaults;
 

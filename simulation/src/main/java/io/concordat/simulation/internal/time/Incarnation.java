@@ -16,6 +16,7 @@ public final class Incarnation {
     private long frozenUntil;
     private long effectsLeft = -1;
     private @Nullable Runnable armed;
+    private ProcessCpu cpu = ProcessCpu.FREE;
 
     /** {@code process} is the same for all incarnations of a process; {@code number} counts them from 1. */
     public Incarnation(int process, int number, String name) {
@@ -30,6 +31,15 @@ public final class Incarnation {
 
     public int number() {
         return number;
+    }
+
+    public ProcessCpu cpu() {
+        return cpu;
+    }
+
+    /** Before its first task. */
+    public void runOn(ProcessCpu own) {
+        cpu = own;
     }
 
     public boolean alive() {
@@ -52,7 +62,7 @@ public final class Incarnation {
         frozenUntil = 0;
     }
 
-    long frozenUntil() {
+    public long frozenUntil() {
         return frozenUntil;
     }
 

@@ -7,6 +7,7 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.Timer;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The threads of one incarnation, as tasks of the schedule. Hand-offs take a short time, and sometimes a long one. */
 public final class SimulatedRuntime implements HostRuntime {
@@ -46,7 +47,9 @@ public final class SimulatedRuntime implements HostRuntime {
     public Executor pool() {
         return task -> {
             incarnation.effect();
-            time.after(handOff(), incarnation, Activity.POOL, task);
+            ProcessCpu cpu = incarnation.cpu();
+            cpu.whenPaid(() -> time.after(
+                    handOff(), incarnation, Activity.POOL, () -> cpu.pool().execute(task)));
         };
     }
 
@@ -58,22 +61,39 @@ public final class SimulatedRuntime implements HostRuntime {
     @Override
     public void close() {}
 
-    /** Tasks keep their order; timers use the clock of the node. */
+    /** Tasks keep their order; timers use the clock of the node, and then wait behind earlier tasks. */
     private final class SimulatedLoop implements Loop {
+        private final Executor thread = incarnation.cpu().newLoop();
+        private final Executor outbox = incarnation.cpu().newOutbox();
         private long last;
 
         @Override
         public void execute(Runnable task) {
             incarnation.effect();
-            last = Math.max(last, time.now() + handOff());
-            time.at(last, incarnation, Activity.LOOP, task);
+            outbox.execute(() -> {
+                last = Math.max(last, time.now() + handOff());
+                time.at(last, incarnation, Activity.LOOP, () -> thread.execute(task));
+            });
         }
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
             incarnation.effect();
             long delay = clock.virtualDelay(Math.max(0, delayNanos)) + clock.lateNanos + handOff();
-            return time.after(delay, incarnation, Activity.TIMER, task);
+            AtomicBoolean cancelled = new AtomicBoolean();
+            Timer expiry = time.after(
+                    delay,
+                    incarnation,
+                    Activity.TIMER,
+                    () -> thread.execute(() -> {
+                        if (!cancelled.get()) {
+                            task.run();
+                        }
+                    }));
+            return () -> {
+                cancelled.set(true);
+                expiry.cancel();
+            };
         }
     }
 

@@ -119,7 +119,8 @@ public final class VirtualTime {
         DISK,
         FAULT,
         WORKLOAD,
-        CONTROL;
+        CONTROL,
+        CPU;
 
         private final String word = name().toLowerCase(Locale.ROOT);
 

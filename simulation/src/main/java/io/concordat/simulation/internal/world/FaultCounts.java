@@ -23,6 +23,10 @@ public final class FaultCounts {
         add(kind.word(), role, 1);
     }
 
+    public void count(String fault, String role) {
+        add(fault, role, 1);
+    }
+
     /** A change has ended an epoch. */
     public void count(ChangeKind kind) {
         add(kind.word(), "world", 1);

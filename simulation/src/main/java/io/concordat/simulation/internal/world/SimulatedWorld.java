@@ -90,7 +90,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
         Checks checks = new Checks(time::now);
         this.decisions = new EpochInvariants(checks, context.cluster(), plan.signatures.verifier(), this::first);
         this.certificates = new CertificateInvariants(checks, decisions, plan.signatures.verifier());
-        for (int group = 0; group < (changes.any() ? Machines.GROUPS : 1); group++) {
+        for (int group = 0; group < (changes.any() ? Machines.GROUPS : changes.groups()); group++) {
             groups.add(new Invariants(checks, time::now, plan.workload.model().get()));
         }
         this.invariants = groups.get(GROUP);
@@ -194,6 +194,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
     public boolean onlyClientFaults() {
         return !byzantine.any()
                 && !changes.any()
+                && plan.costs == null
                 && EnumSet.of(FaultKind.CLIENT_FLOOD, FaultKind.SLOW_READER).containsAll(plan.faults);
     }
 

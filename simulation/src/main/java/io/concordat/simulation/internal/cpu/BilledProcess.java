@@ -1,0 +1,127 @@
+package io.concordat.simulation.internal.cpu;
+
+import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.ProcessCpu;
+import io.concordat.simulation.internal.time.VirtualTime;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The threads of a process whose work costs time. Effects that are not paid for when it ends are lost. */
+public final class BilledProcess implements ProcessCpu {
+    private static final int LEAST_POOL_THREADS = 2;
+
+    private final VirtualTime time;
+    private final Incarnation incarnation;
+    private final MachineCpu machine;
+    private final Threads io = new Threads(1);
+    private final Executor pool;
+
+    /** Of the task that runs now. */
+    private @Nullable Bill running;
+
+    public BilledProcess(VirtualTime time, Incarnation incarnation, MachineCpu machine) {
+        this.time = time;
+        this.incarnation = incarnation;
+        this.machine = machine;
+        this.pool = new Threads(Math.max(LEAST_POOL_THREADS, machine.cores())).newQueue();
+    }
+
+    @Override
+    public Executor newLoop() {
+        return new Threads(1).newQueue();
+    }
+
+    @Override
+    public Executor pool() {
+        return pool;
+    }
+
+    @Override
+    public Executor newSocket() {
+        return io.newQueue();
+    }
+
+    @Override
+    public Executor newOutbox() {
+        Outbox outbox = new Outbox();
+        return effect -> outbox.add(running, effect);
+    }
+
+    @Override
+    public void whenPaid(Runnable effect) {
+        if (running == null) {
+            effect.run();
+        } else {
+            running.whenPaid(effect);
+        }
+    }
+
+    @Override
+    public void charge(Work work, long amount) {
+        if (running != null) {
+            running.add(amount * machine.costs().of(work));
+        }
+    }
+
+    /** Threads that serve their queues in turn, one task of each. */
+    private final class Threads {
+        /** The queues that are not empty. */
+        private final ArrayDeque<ArrayDeque<Runnable>> turns = new ArrayDeque<>();
+
+        private int idle;
+
+        Threads(int count) {
+            idle = count;
+        }
+
+        Executor newQueue() {
+            ArrayDeque<Runnable> queue = new ArrayDeque<>();
+            return task -> {
+                if (queue.isEmpty()) {
+                    turns.add(queue);
+                }
+                queue.add(task);
+                if (idle > 0) {
+                    idle--;
+                    runNext();
+                }
+            };
+        }
+
+        private void runNext() {
+            ArrayDeque<Runnable> queue = turns.poll();
+            if (queue == null) {
+                idle++;
+                return;
+            }
+            Runnable task = queue.remove();
+            if (!queue.isEmpty()) {
+                turns.add(queue);
+            }
+            Bill bill = new Bill();
+            bill.add(machine.costs().ofTask());
+            running = bill;
+            try {
+                task.run();
+            } finally {
+                running = null;
+                machine.spend(bill.nanos(), () -> paid(bill));
+            }
+        }
+
+        private void paid(Bill bill) {
+            if (!incarnation.alive()) {
+                return;
+            }
+            bill.pay();
+            if (turns.isEmpty()) {
+                idle++;
+            } else {
+                // An event of the process itself, so that a pause delays it.
+                time.after(0, incarnation, Activity.CPU, this::runNext);
+            }
+        }
+    }
+}

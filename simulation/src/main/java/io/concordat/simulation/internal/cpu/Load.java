@@ -1,0 +1,24 @@
+package io.concordat.simulation.internal.cpu;
+
+/**
+ * The load of a busy seed.
+ *
+ * @param largeShare of the commands; these are padded to many kilobytes
+ * @param mild whether the only faults are those of the CPUs, at most {@link #MILD_SLOWDOWN} times slower
+ */
+public record Load(int groups, double largeShare, boolean mild) {
+    public static final int MILD_SLOWDOWN = 8;
+
+    /**
+     * How much slower than a server the machines of a busy seed are. Filling the cores of servers would take that many
+     * more events. Large commands and batches are smaller by this factor too, so they take their usual time.
+     */
+    public static final int SCALE = 16;
+
+    private static final int LEAST_CLIENTS = 8;
+
+    /** Each has one session, in one group. */
+    public int clients() {
+        return Math.max(LEAST_CLIENTS, groups);
+    }
+}

@@ -1,0 +1,70 @@
+package io.concordat.simulation.internal.cpu;
+
+import io.concordat.simulation.internal.time.VirtualTime;
+import org.jspecify.annotations.Nullable;
+
+/** The cores of one machine, and their faults. A fault applies to the tasks that begin while it lasts. */
+public final class MachineCpu {
+    private static final int COLD_FACTOR = 10;
+    private static final long WARM_UP_NANOS = 5_000_000_000L;
+
+    private final Cores own;
+    private final int cores;
+    private Costs costs;
+    private @Nullable Cores shared;
+    private int slowdown = 1;
+    private long untilWarm;
+
+    public MachineCpu(VirtualTime time, int cores, Costs costs) {
+        this.own = new Cores(time, cores);
+        this.cores = cores;
+        this.costs = costs;
+    }
+
+    public int cores() {
+        return cores;
+    }
+
+    Costs costs() {
+        return costs;
+    }
+
+    /** From now on it is as fast as a server, faults apart. */
+    public void speedUp() {
+        costs = new Costs(1, costs.commandNanos());
+    }
+
+    public int slowdown() {
+        return slowdown;
+    }
+
+    /** All work takes {@code factor} times as long; 1 ends the fault. */
+    public void slowDown(int factor) {
+        slowdown = factor;
+    }
+
+    /** It runs on {@code others} in place of its own cores; null ends the fault. */
+    public void share(@Nullable Cores others) {
+        shared = others;
+    }
+
+    /** Work takes ten times as long. That factor falls to 1 during the next five seconds of work. */
+    public void coolDown() {
+        untilWarm = WARM_UP_NANOS;
+    }
+
+    /** Ends all faults. */
+    public void heal() {
+        shared = null;
+        slowdown = 1;
+        untilWarm = 0;
+    }
+
+    /** Runs {@code done} after work that takes {@code nanos} of a core without faults. */
+    void spend(long nanos, Runnable done) {
+        long slowed = nanos * slowdown;
+        long taken = slowed + (long) (slowed * (COLD_FACTOR - 1.0) * untilWarm / WARM_UP_NANOS);
+        untilWarm = Math.max(0, untilWarm - taken);
+        (shared == null ? own : shared).spend(taken, done);
+    }
+}

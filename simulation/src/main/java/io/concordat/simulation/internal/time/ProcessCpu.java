@@ -1,0 +1,51 @@
+package io.concordat.simulation.internal.time;
+
+import java.util.concurrent.Executor;
+
+/**
+ * How the tasks of one process get their CPU. The executors of loops, pool and sockets are called at the start of an
+ * event of that process, when a task is ready. The task then runs at once, or when a thread is free.
+ */
+public interface ProcessCpu {
+    /** Work costs no time, so nothing waits. */
+    ProcessCpu FREE = new ProcessCpu() {};
+
+    /** What costs time besides the task itself. */
+    enum Work {
+        /** Of a signature that is not cached. */
+        CHECK,
+        SIGNATURE,
+        /** Sent, received or written to disk. */
+        BYTE,
+        /** In the state machine. */
+        COMMAND
+    }
+
+    /** A thread with one queue. */
+    default Executor newLoop() {
+        return Runnable::run;
+    }
+
+    /** Several threads with one queue. */
+    default Executor pool() {
+        return Runnable::run;
+    }
+
+    /** One more queue of the I/O thread, which serves its queues in turn. */
+    default Executor newSocket() {
+        return Runnable::run;
+    }
+
+    /** Takes effects of tasks. They leave in order, each when its task is paid for. */
+    default Executor newOutbox() {
+        return Runnable::run;
+    }
+
+    /** As an outbox that takes only this effect. */
+    default void whenPaid(Runnable effect) {
+        effect.run();
+    }
+
+    /** Adds to the cost of the running task. Outside a task, as while a process starts, work is free. */
+    default void charge(Work work, long amount) {}
+}

@@ -1,0 +1,39 @@
+package io.concordat.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.raft.RaftFactory;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Whole clusters whose work costs time. */
+@Tag("seeds")
+class BusySeedsTest {
+    private static final Simulation RAFT = Simulation.of(new RaftFactory()).time(Duration.ofSeconds(2));
+
+    @Test
+    void expensiveCommandsSlowTheClientsDownAndEachSeedStillRepeats() {
+        Simulation calm = RAFT.faults("none").cores(1);
+        Simulation expensive = calm.commandCost(Duration.ofMillis(200));
+        SimulationResult slow = expensive.run(1);
+
+        assertThat(slow.violations()).isEmpty();
+        assertThat(slow.replied()).isLessThan(calm.run(1).replied());
+        assertThat(expensive.run(1).traceHash()).isEqualTo(slow.traceHash());
+    }
+
+    @Test
+    void theFaultsOfTheCpusAreSelectedByName() {
+        assertThat(RAFT.faults("cpu").faultNames()).containsExactly("slow-cpu", "shared-cpu", "cold-start");
+        assertThat(RAFT.faults("crash,cold-start").faultNames()).containsExactly("crash", "cold-start");
+        assertThatThrownBy(() -> RAFT.faults("slow-cpus")).hasMessageContaining("shared-cpu");
+    }
+
+    @Test
+    void aNodeNeedsACoreAndACommandCannotSaveTime() {
+        assertThatThrownBy(() -> RAFT.cores(0)).hasMessageContaining("at least one core");
+        assertThatThrownBy(() -> RAFT.commandCost(Duration.ofMillis(-1))).hasMessageContaining("negative");
+    }
+}
