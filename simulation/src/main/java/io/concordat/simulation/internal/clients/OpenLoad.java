@@ -50,7 +50,7 @@ public final class OpenLoad {
         this.time = cluster.time;
         this.load = load;
         this.random = cluster.random.split();
-        this.clients = IntStream.range(0, load.clients())
+        this.clients = IntStream.range(0, Load.CLIENTS)
                 .mapToObj(number -> SimulatedClient.ofLoad(cluster, number, number % load.groups(), tally))
                 .toList();
     }

@@ -15,10 +15,6 @@ public record Load(int groups, double largeShare, boolean mild) {
      */
     public static final int SCALE = 16;
 
-    private static final int LEAST_CLIENTS = 8;
-
-    /** Each has one session, in one group. */
-    public int clients() {
-        return Math.max(LEAST_CLIENTS, groups);
-    }
+    /** Each has one session, in one group. No seed has more groups. */
+    public static final int CLIENTS = 8;
 }

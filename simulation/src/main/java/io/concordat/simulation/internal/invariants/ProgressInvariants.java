@@ -30,7 +30,7 @@ public final class ProgressInvariants {
     private long orderedBytes;
     private long distinctBytes;
 
-    private record Command(Bytes session, long number) {}
+    private record Command(Bytes session, long number, long term) {}
 
     private record Repeat(int from, int to, long view, long connection) {}
 
@@ -74,8 +74,12 @@ public final class ProgressInvariants {
                         + " slow CPUs");
     }
 
-    /** A replica executes the entry at {@code index}. A client may bundle a command anew, so commands are counted. */
-    public void ordered(long index, List<Bundle> bundles) {
+    /**
+     * A replica executes the entry at {@code index}. A client may bundle a command anew, so commands are counted.
+     *
+     * @param term of Raft, whose clients must send a new leader all that the old one has not answered; otherwise 0
+     */
+    public void ordered(long index, long term, List<Bundle> bundles) {
         if (index <= orderedIndex) {
             return;
         }
@@ -85,7 +89,7 @@ public final class ProgressInvariants {
                 long bytesEach = bundle.payload().length() / Math.max(1, bundle.count());
                 for (long number = bundle.firstNumber(); number <= bundle.lastNumber(); number++) {
                     orderedBytes += bytesEach;
-                    distinctBytes += distinct.add(new Command(bundle.session(), number)) ? bytesEach : 0;
+                    distinctBytes += distinct.add(new Command(bundle.session(), number, term)) ? bytesEach : 0;
                 }
             }
         }

@@ -418,7 +418,8 @@ public final class ReplicaMonitor implements DiskImage.Listener {
                 invariants.clients.agreed(entry.batch().proposedNanos(), ofCorrectClients);
                 invariants.execution.paced(index, entry.batch().proposedNanos());
                 if (world.plan.load != null) {
-                    invariants.progress.ordered(index, ofCorrectClients);
+                    long raftTerm = replication().logsPrecedeCommitment() ? entry.term() : 0;
+                    invariants.progress.ordered(index, raftTerm, ofCorrectClients);
                 }
             }
             entry.batch()

@@ -1,5 +1,7 @@
 package io.concordat.simulation.internal.plan;
 
+import io.concordat.simulation.internal.cpu.Load;
+
 /**
  * The numbers of the machines of one seed: nodes first, then clients. A machine signs with the key of its number.
  *
@@ -15,7 +17,7 @@ public record Machines(int nodes, int clients, int others) {
 
     public static Machines of(SimulationPlan plan, boolean changing) {
         if (plan.load != null) {
-            return new Machines(plan.nodes, plan.clients, plan.clients + plan.load.groups() + plan.load.clients());
+            return new Machines(plan.nodes, plan.clients, plan.clients + plan.load.groups() + Load.CLIENTS);
         }
         return changing
                 ? new Machines(plan.nodes + SPARE_NODES, plan.clients, plan.clients + GROUPS + 1 + ADMINISTRATORS)

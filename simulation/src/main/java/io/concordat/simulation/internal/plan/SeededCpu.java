@@ -42,7 +42,7 @@ public final class SeededCpu {
     }
 
     private static void makeBusy(SimulationPlan plan, RandomSource random) {
-        int groups = random.chance(0.2) ? (int) random.between(5, 9) : 1;
+        int groups = random.chance(0.2) ? (int) random.between(4, Load.CLIENTS) : 1;
         double largeShare = random.chance(0.3) ? (random.chance(0.5) ? 1 : 0.1) : 0;
         boolean mild = random.chance(0.25) && !plan.cpuFaults.equals(Set.of(CpuFault.COLD_START));
         int cores = groups > 1 ? USUAL_CORES : 1;

@@ -62,14 +62,15 @@ class ProgressInvariantsTest {
     }
 
     @Test
-    void aCommandInAnotherBundleIsOrderedAgainButAtAnotherReplicaItIsNot() {
-        progress.ordered(1, List.of(commands(1, 10)));
-        progress.ordered(1, List.of(commands(1, 10)));
-        progress.ordered(2, List.of(commands(10, 1)));
+    void aCommandInAnotherBundleIsOrderedAgainButNotAtAnotherReplicaOrInAnotherTerm() {
+        progress.ordered(1, 1, List.of(commands(1, 10)));
+        progress.ordered(1, 1, List.of(commands(1, 10)));
+        progress.ordered(2, 1, List.of(commands(10, 1)));
+        progress.ordered(3, 2, List.of(commands(1, 10)));
         progress.orderedOnce();
         assertThat(broken()).isEmpty();
 
-        progress.ordered(3, List.of(commands(8, 3)));
+        progress.ordered(4, 2, List.of(commands(5, 6)));
         progress.orderedOnce();
         assertThat(broken()).containsExactly("ordered-once");
     }
