@@ -1,5 +1,6 @@
 package io.concordat.etcd;
 
+import java.util.NavigableMap;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
@@ -66,7 +67,7 @@ public final class EtcdServer implements AutoCloseable {
         NodeBuilder builder = (directory == null ? Concordat.inMemory() : Concordat.node(directory))
                 .raft("etcd=127.0.0.1:0")
                 .host(GROUP, () -> new EtcdStore().publishTo(views::publish));
-        SortedMap<String, String> all = new TreeMap<>(settings);
+        NavigableMap<String, String> all = new TreeMap<>(settings);
         fitQuota(all, directory);
         for (Map.Entry<String, String> setting : all.entrySet()) {
             if (!OWN_SETTINGS.contains(setting.getKey())) {
@@ -88,7 +89,7 @@ public final class EtcdServer implements AutoCloseable {
      * The limits of a directory follow the settings of each start. Raising them would change a store that exists, so
      * only one in memory gets that.
      */
-    private static void fitQuota(SortedMap<String, String> settings, @Nullable Path directory) throws StartRefused {
+    private static void fitQuota(NavigableMap<String, String> settings, @Nullable Path directory) throws StartRefused {
         if (!settings.containsKey(EtcdQuota.KEY)) {
             return;
         }

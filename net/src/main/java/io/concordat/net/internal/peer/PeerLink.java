@@ -124,8 +124,12 @@ public final class PeerLink {
     }
 
     private @Nullable LaneChannel control() {
+        return channelOf(Lane.CONTROL);
+    }
+
+    private @Nullable LaneChannel channelOf(Lane lane) {
         LaneChannel[] open = connected;
-        return open == null ? null : open[Lane.CONTROL.ordinal()];
+        return open == null ? null : open[lane.ordinal()];
     }
 
     /**
@@ -208,8 +212,8 @@ public final class PeerLink {
 
     /** The lane's I/O thread while connected, else {@code pool}. */
     public Executor preparing(Lane lane, Executor pool) {
-        LaneChannel[] open = connected;
-        return open == null ? pool : open[lane.ordinal()].ioThread();
+        LaneChannel open = channelOf(lane);
+        return open == null ? pool : open.ioThread();
     }
 
     void received(Lane lane, Frame frame, PeerReceiver.Flow flow) {
