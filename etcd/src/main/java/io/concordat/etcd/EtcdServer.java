@@ -1,6 +1,5 @@
 package io.concordat.etcd;
 
-import java.util.NavigableMap;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
@@ -17,6 +16,7 @@ import io.concordat.etcd.internal.state.EtcdStore;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

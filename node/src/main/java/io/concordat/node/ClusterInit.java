@@ -165,7 +165,9 @@ public record ClusterInit(
      * @param first epoch 0, as all members have it
      * @param history with the configuration of an epoch in which the node is a member
      * @throws ConfigRefused if the node is no member with this key, or the directory is that of another node
+     * @deprecated unsupported: it is exported only for the other modules of Concordat
      */
+    @Deprecated
     public static void join(Path directory, ClusterFile first, EpochHistory history, NewMember member)
             throws IOException {
         if (history.configuration() == null

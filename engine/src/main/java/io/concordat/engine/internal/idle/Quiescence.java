@@ -3,6 +3,7 @@ package io.concordat.engine.internal.idle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Membership;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.protocol.Protocol;
 import java.util.List;
@@ -120,7 +121,7 @@ public final class Quiescence {
                 return false;
             }
         }
-        return equal > (context.everyMember() ? 2 * voters / 3 : voters / 2);
+        return voters - equal <= FaultModel.of(context.everyMember()).tolerated(voters);
     }
 
     private long hash() {
