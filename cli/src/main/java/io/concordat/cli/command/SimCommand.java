@@ -3,9 +3,9 @@ package io.concordat.cli.command;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
-import io.concordat.config.Membership.Quorum;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.Json;
@@ -366,7 +366,7 @@ public final class SimCommand extends ResultCommand {
             throw new IllegalArgumentException("--byzantine is about pbft: " + group.protocol + " trusts its members");
         }
         Integer chosen = byzantineNodes;
-        return simulation.byzantine(chosen == null ? Quorum.byzantineFaults(group.nodes()) : chosen, names);
+        return simulation.byzantine(chosen == null ? FaultModel.BYZANTINE.tolerated(group.nodes()) : chosen, names);
     }
 
     private static Map<String, Object> behaviours(SimulationReport report) {

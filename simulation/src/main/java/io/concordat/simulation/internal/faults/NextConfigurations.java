@@ -9,7 +9,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.RightsTable;
 import io.concordat.config.Limits;
-import io.concordat.config.Membership.Quorum;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.clients.GuestClient;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -209,7 +209,8 @@ final class NextConfigurations {
                 && cluster.nodes.stream().anyMatch(node -> node.disk.isCorrupt() || node.undetectedRollback())) {
             return false;
         }
-        return !roster.byzantine() || (voters >= LEAST_PBFT_VOTERS && byzantine <= Quorum.byzantineFaults(voters));
+        return !roster.byzantine()
+                || (voters >= LEAST_PBFT_VOTERS && byzantine <= FaultModel.BYZANTINE.tolerated(voters));
     }
 
     private static List<ClusterMember> learners(Configuration present) {
