@@ -79,9 +79,11 @@ public interface Protocol {
     }
 
     /**
-     * So many groups of this node have work, and compete for its cores and connections. Called before each {@link
-     * Event.Tick}. A protocol may lengthen its timeouts with it.
+     * Does nothing.
+     *
+     * @deprecated the engine no longer calls it. A protocol notices a busy node by its late ticks
      */
+    @Deprecated
     default void busyGroups(int groups) {}
 
     /**

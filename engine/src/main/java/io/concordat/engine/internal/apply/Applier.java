@@ -24,6 +24,7 @@ import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.engine.internal.intake.PendingBundles.Arrival;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingReads;
 import io.concordat.engine.internal.log.RecordLog;
@@ -420,6 +421,26 @@ public final class Applier {
             CachedReply reply = machine().reply(session, number);
             long index = replies.indexOf(session, number);
             then.accept(reply == null || index == 0 || standing.outvoted() ? null : new Executed(index, reply));
+        });
+    }
+
+    /**
+     * Where every member takes bundles, a copy often arrives after its commands were executed. It is answered from the
+     * stored replies and not ordered again. For any other bundle, {@code order} runs: at once, or on the applying loop.
+     */
+    public void answerIfExecuted(Arrival arrival, Runnable order) {
+        // A bundle that found no room is not verified.
+        if (arrival.held() == null || !replies.mayRepeat(arrival.bundle())) {
+            order.run();
+            return;
+        }
+        onLoopOr(order, () -> {
+            if (replies.repeat(arrival.bundle(), arrival.from(), machine())) {
+                arrival.taken().run();
+                arrival.giveBack();
+            } else {
+                order.run();
+            }
         });
     }
 

@@ -11,6 +11,7 @@ import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.protocol.Effect;
+import io.concordat.transport.Transport.ClientConnection;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -24,6 +25,7 @@ final class CommandReplies {
     private final StateStanding standing;
     private final Supplier<Effect.RoleChanged> role;
     private final ExecutedRuns runs;
+    private final ExecutedNumbers numbers = new ExecutedNumbers();
     private final boolean everyMember;
     private final int mostBytes;
 
@@ -44,11 +46,28 @@ final class CommandReplies {
 
     void executed(BundleResult result, long index, GroupMachine machine) {
         runs.executed(result, index);
+        if (everyMember) {
+            numbers.executed(result);
+        }
         if (result.kind() == Bundle.Kind.END && !standing.outvoted()) {
             // Before the events of the batch, which grant the locks of these sessions to others.
             routes.reportEnded(frames, machine::hasEnded);
         }
         reply(result, index, machine);
+    }
+
+    /** Whether {@link #repeat} will probably succeed. Any thread. */
+    boolean mayRepeat(Bundle bundle) {
+        return everyMember && numbers.cover(bundle);
+    }
+
+    /** Answers a late copy of executed commands from the stored replies. Returns whether it could. */
+    boolean repeat(Bundle bundle, ClientConnection to, GroupMachine machine) {
+        BundleResult result = standing.outvoted() ? null : machine.storedResult(bundle);
+        if (result != null) {
+            send(result, machine.appliedIndex(), to);
+        }
+        return result != null;
     }
 
     /** The events of a batch, after its results. */
@@ -68,9 +87,7 @@ final class CommandReplies {
         if (route == null || standing.outvoted()) {
             return;
         }
-        for (BundleResult part : result.parts(mostBytes)) {
-            route.connection().send(frames.replies(part, index, role.get().leader()));
-        }
+        send(result, index, route.connection());
         if (sendsEvents() && result.error() == null && route.greet()) {
             // A reconnected client may have missed events that were sent over its old connection.
             for (SessionEvents events : machine.unacknowledgedEvents(result.session())) {
@@ -81,6 +98,12 @@ final class CommandReplies {
 
     private boolean sendsEvents() {
         return !standing.outvoted() && (everyMember || role.get().role().leads());
+    }
+
+    private void send(BundleResult result, long index, ClientConnection to) {
+        for (BundleResult part : result.parts(mostBytes)) {
+            to.send(frames.replies(part, index, role.get().leader()));
+        }
     }
 
     private void send(SessionEvents events) {

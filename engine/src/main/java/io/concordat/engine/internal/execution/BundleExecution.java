@@ -70,6 +70,17 @@ final class BundleExecution {
         };
     }
 
+    /** What {@link #run} would return, if all commands of the bundle are executed; otherwise null. Changes nothing. */
+    @Nullable
+    BundleResult stored(Bundle bundle) {
+        Session session =
+                ours(bundle) && bundle.kind() == Bundle.Kind.COMMANDS ? sessions.find(bundle.session()) : null;
+        boolean executed = session != null && bundle.firstNumber() <= session.next - bundle.count();
+        return session != null && executed && session.clientKey().equals(bundle.clientKey())
+                ? commands(bundle, session, 0)
+                : null;
+    }
+
     boolean ours(Bundle bundle) {
         return bundle.cluster().equals(context.cluster()) && bundle.group() == context.group();
     }

@@ -528,6 +528,11 @@ public final class GroupMachine {
         return sessions.unacknowledged(session);
     }
 
+    /** The result of a bundle whose commands are all executed, from the stored replies of its session; else null. */
+    public @Nullable BundleResult storedResult(Bundle bundle) {
+        return bundles.stored(bundle);
+    }
+
     /** The reply to command {@code number} of a session; null once the client has acknowledged it. */
     public @Nullable CachedReply reply(Bytes session, long number) {
         return sessions.reply(session, number);

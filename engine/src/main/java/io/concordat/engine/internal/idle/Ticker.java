@@ -184,7 +184,7 @@ public final class Ticker {
         long rest = rest();
         become(rest == 0 ? Activity.BUSY : Activity.RESTING);
         int busyGroups = groups.busyGroups.get();
-        protocol.busyGroups(busyGroups);
+
         owner.tick(due);
         schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
     }

@@ -177,8 +177,11 @@ public final class Batcher {
         int bytes = 0;
         Entry entry = queue.peek();
         while (entry != null && (batch.isEmpty() || bytes + entry.size() <= batchBytes)) {
-            batch.add(queue.take());
-            bytes += entry.size();
+            queue.take();
+            if (!entry.answered()) {
+                batch.add(entry);
+                bytes += entry.size();
+            }
             entry = queue.peek();
         }
         return batch;

@@ -39,6 +39,7 @@ public final class PendingBundles {
         private ClientConnection asked;
         private long deadline;
         private boolean again;
+        private boolean answered;
 
         private Entry(Arrival arrival, Budget held, long now) {
             this.admitted = now;
@@ -54,6 +55,11 @@ public final class PendingBundles {
 
         int size() {
             return bundle.encoded().length() + OVERHEAD;
+        }
+
+        /** Whether it was executed while it waited in the queue, because a backup had forwarded it. */
+        boolean answered() {
+            return answered;
         }
 
         long deadline() {
@@ -96,7 +102,7 @@ public final class PendingBundles {
             same.again |= same.asked != from;
             same.asked = from;
             same.deadline = Math.max(same.deadline, arrival.deadline());
-            giveBack(arrival);
+            arrival.giveBack();
             return null;
         }
         Budget held = arrival.held();
@@ -135,7 +141,7 @@ public final class PendingBundles {
 
     private @Nullable Entry refuse(Arrival arrival, SessionKey key, ClientFrames.Refusal why) {
         refuseFrom(key, arrival.bundle());
-        giveBack(arrival);
+        arrival.giveBack();
         arrival.from().send(frames.refused(arrival.bundle(), why));
         return null;
     }
@@ -201,6 +207,7 @@ public final class PendingBundles {
             entry.again = false;
             return entry;
         }
+        entry.answered = true;
         waiting.entries.remove(entry);
         remove(key, waiting, entry);
         if (bundle.kind().asks() || bundle.kind() == Bundle.Kind.CLOSE) {
@@ -270,13 +277,6 @@ public final class PendingBundles {
     void refuseAll(ClientFrames.Refusal why) {
         refuse(all(), why);
         refusedFrom.clear();
-    }
-
-    private static void giveBack(Arrival arrival) {
-        Budget held = arrival.held();
-        if (held != null) {
-            held.giveBack(arrival.bundle().encoded().length());
-        }
     }
 
     private static @Nullable Entry find(Waiting waiting, Bundle bundle) {
@@ -437,6 +437,13 @@ public final class PendingBundles {
 
         boolean expired(long now) {
             return isOver(deadline, now);
+        }
+
+        /** Releases its bytes, because it is not admitted. */
+        public void giveBack() {
+            if (held != null) {
+                held.giveBack(bundle.encoded().length());
+            }
         }
 
         static boolean isOver(long deadline, long now) {

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaLoop;
@@ -42,7 +43,12 @@ final class ClientRequests implements Admission.Owner {
 
     /** One for each kind of request. */
     record Handlers(
-            Batcher batcher, PendingReads reads, StatusReporter reporter, ProofService proofs, AdminRequests admin) {}
+            Applier applier,
+            Batcher batcher,
+            PendingReads reads,
+            StatusReporter reporter,
+            ProofService proofs,
+            AdminRequests admin) {}
 
     ClientRequests(ReplicaLoop replica, ReplicaContext context, Ticker ticker, Handlers handlers) {
         this.replica = replica;
@@ -63,6 +69,10 @@ final class ClientRequests implements Admission.Owner {
 
     @Override
     public void bundle(Arrival arrival) {
+        to.applier.answerIfExecuted(arrival, () -> order(arrival));
+    }
+
+    private void order(Arrival arrival) {
         replica.postHere(() -> to.batcher.bundle(arrival, replica.now()), () -> {
             arrival.taken().run();
             if (left) {

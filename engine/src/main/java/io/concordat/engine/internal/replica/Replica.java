@@ -153,7 +153,7 @@ public final class Replica extends ReplicaLoop {
                 (to, message) -> peers.send(traffic, to, message, 0));
         this.reporter = new StatusReporter(context, applier, snapshots, backpressure, () -> status);
         this.requests = new ClientRequests(
-                this, context, ticker, new ClientRequests.Handlers(batcher, reads, reporter, proofs, admin));
+                this, context, ticker, new ClientRequests.Handlers(applier, batcher, reads, reporter, proofs, admin));
         this.clients = new Admission(context, keys, backpressure, requests);
         this.runner = new EffectRunner(
                 context,
@@ -473,8 +473,9 @@ public final class Replica extends ReplicaLoop {
                 // A change is in force only when the new voters have committed an entry, so an empty one is due.
                 long nextDeadline = context.settles(index) ? deadline : 0;
                 ticker.deadline(nextDeadline);
-                batcher.applied(index, nextDeadline, entries);
+                // First, or the protocol would take a bundle that must be ordered again for a copy of these.
                 step(new Event.Applied(index));
+                batcher.applied(index, nextDeadline, entries);
                 if (!replayed && index >= context.opened().tail().index()) {
                     replayed = true;
                     refreshStatus();

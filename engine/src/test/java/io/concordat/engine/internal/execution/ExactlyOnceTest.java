@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
@@ -181,6 +182,31 @@ class ExactlyOnceTest {
         assertThat(group.run(5, client.commands(5, "x", "f"))).isEqualTo("NUMBER_REUSED #5");
         assertThat(group.run(6, client.commands(3, 3, "c", "d"))).isEqualTo("REPLY_DROPPED #3");
         assertThat(group.journal.lines).hasSize(6);
+    }
+
+    @Test
+    void P81_storedRepliesAnswerOnlyExecutedCommandsOfTheSessionsOwnKey() {
+        TestGroup group = new TestGroup();
+        TestClient client = TestGroup.client("a");
+        group.run(0, client.open(TIME_TO_LIVE));
+        group.run(1, client.commands(1, "a", "b", "c"));
+        Hash root = group.machine.freeze().root();
+        Bundle.Identity thief = new Bundle.Identity(
+                TestGroup.CONTEXT.cluster(),
+                TestGroup.CONTEXT.group(),
+                client.session(),
+                TestGroup.client("b").key());
+
+        assertThat(group.machine.storedResult(client.commands(2, 2, "b", "x")))
+                .extracting(TestGroup::describe)
+                .isEqualTo("#1 NUMBER_REUSED");
+        assertThat(group.machine.storedResult(client.commands(3, "c", "d"))).isNull();
+        assertThat(group.machine.storedResult(client.close())).isNull();
+        assertThat(group.machine.storedResult(
+                        Bundle.commands(thief, 1, List.of(Bytes.utf8("a")), 0, 0, text -> Bytes.EMPTY)))
+                .isNull();
+        assertThat(group.machine.freeze().root()).isEqualTo(root);
+        assertThat(group.journal.lines).hasSize(3);
     }
 
     @Test

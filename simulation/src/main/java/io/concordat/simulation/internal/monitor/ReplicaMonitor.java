@@ -557,11 +557,6 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
-        public void busyGroups(int groups) {
-            inner.busyGroups(groups);
-        }
-
-        @Override
         public List<Long> quiescentState() {
             return inner.quiescentState();
         }
