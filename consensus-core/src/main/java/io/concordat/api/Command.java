@@ -22,6 +22,13 @@ public interface Command extends Expiry {
         return other.equals(session());
     }
 
+    /**
+     * Keeps what this command adds to the state, also beyond {@code limits.state-bytes} and its share for the client.
+     * It is for a command that frees space only later, such as a delete that leaves a marker; without it a full state
+     * could not be emptied. The machine must bound what such commands add. Has no effect before engine revision 4.
+     */
+    default void waiveStateLimits() {}
+
     /** The index of its batch. */
     long index();
 }

@@ -21,6 +21,8 @@ import io.concordat.etcd.internal.wire.Kv.Empty;
 import io.concordat.etcd.internal.wire.Lease.LeaseGranted;
 import io.concordat.etcd.internal.wire.Lease.LeaseId;
 import io.concordat.etcd.internal.wire.Lease.LeaseLeasesResponse;
+import io.concordat.etcd.internal.wire.Maintenance.AlarmRequest;
+import io.concordat.etcd.internal.wire.Maintenance.AlarmResponse;
 import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
 import io.concordat.etcd.internal.wire.Maintenance.SnapshotResponse;
 import io.concordat.etcd.internal.wire.Watch.WatchRequest;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -146,7 +149,7 @@ class CallsTest {
                 .containsOnly(invalid + "too many operations in txn request");
         assertThat(List.of(
                         client.txn(put + put),
-                        client.txn(put + "success { request_delete_range { key: 'w' range_end: '\\0' } }"),
+                        client.txn(put + "success { request_delete_range { key: 'w' range_end: 'y' } }"),
                         client.txn(put + "success { request_txn { failure { request_put { key: 'x' } } } }")))
                 .containsOnly(invalid + "duplicate key given in txn request");
         assertThat(List.of(
@@ -174,11 +177,37 @@ class CallsTest {
     }
 
     @Test
-    void theQuotaRefusesPutsWithEtcdsError() {
+    void theQuotaRefusesPutsWithEtcdsErrorAndAlarm() throws Exception {
         ByteString large = ByteString.copyFrom(new byte[1_500_000]);
         assertThatThrownBy(() -> IntStream.range(0, 12).forEach(i -> client.put("k" + i, large)))
                 .hasMessage("RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded");
+        assertThat(alarms("action: GET")).endsWith("alarms { memberID: 1 alarm: NOSPACE }");
+        assertThat(GatewayTest.post(server.port(), "/health", null))
+                .startsWith("503")
+                .contains("NOSPACE");
+        assertThat(GatewayTest.post(server.port(), "/health?exclude=NOSPACE", null))
+                .startsWith("200");
+        assertThat(alarms("action: DEACTIVATE alarm: NOSPACE")).contains("NOSPACE");
+        assertThat(alarms("action: GET")).doesNotContain("NOSPACE");
         assertThat(client.delete("key: 'k' range_end: 'l'")).endsWith("deleted: 11");
+    }
+
+    private String alarms(String request) {
+        return client.ask(
+                "Maintenance/Alarm", AlarmRequest.getDefaultInstance(), request, AlarmResponse.getDefaultInstance());
+    }
+
+    @Test
+    void aHistoryComesInOneMessageHoweverManyOtherEventsAreBetween() {
+        client.put("key: 'w'");
+        String many = IntStream.range(0, 128)
+                .mapToObj(i -> "success { request_put { key: 'k" + i + "' } }")
+                .collect(Collectors.joining());
+        IntStream.range(0, 33).forEach(i -> client.txn(many));
+        IntStream.range(0, 9).forEach(i -> client.put("key: 'w'"));
+        Exchange<WatchResponse> watch = client.watch(false).send(RawClient.create("key: 'w' start_revision: 2"));
+        watch.next();
+        assertThat(watch.next().getEventsCount()).isEqualTo(10);
     }
 
     @Test
@@ -282,9 +311,10 @@ class CallsTest {
         client.put("key: 'c'");
         assertThat(Texts.of(client.timeToLive(-5)))
                 .matches(".* ID: -5 TTL: 9\\d\\d grantedTTL: 1000 keys: 'a' keys: 'b'");
+        client.grant(-6, 2_000);
         assertThat(client.ask(
                         "Lease/LeaseLeases", Empty.getDefaultInstance(), "", LeaseLeasesResponse.getDefaultInstance()))
-                .contains("leases { ID: -5 }");
+                .endsWith("leases { ID: -5 } leases { ID: -6 }");
         Exchange<LeaseGranted> renewals = client.open("Lease/LeaseKeepAlive", LeaseGranted.getDefaultInstance(), false);
         renewals.send(LeaseId.newBuilder().setID(9).build())
                 .send(LeaseId.newBuilder().setID(-5).build())

@@ -231,6 +231,9 @@ class ClusterTest {
         assertThat(client.put("key: 'refused'")).isEqualTo(noLeader);
         assertThat(client.range("key: 'k' serializable: true")).endsWith("count: 1");
         assertThat(GatewayTest.post(port(1), "/health", null)).isEqualTo("503 {'health':'false'}");
+        assertThat(GatewayTest.post(port(1), "/health?serializable=true", null)).startsWith("200");
+        assertThat(client.watch(true).send(RawClient.create("key: 'k'")).nextText())
+                .isEqualTo(noLeader);
 
         startNode(2);
         RawClient restarted = client(2);

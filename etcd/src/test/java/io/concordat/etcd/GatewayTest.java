@@ -62,6 +62,7 @@ class GatewayTest {
 
     @Test
     void requestsHaveManySpellingsAndResponsesOne() throws Exception {
+        assertThat(post("/v3/maintenance/hash", "")).contains("'hash':1084519789");
         assertThat(post("/v3/kv/put", "{'key':'YQ==','value':'MQ==','unknown':[1]}"))
                 .isEqualTo("200 {@2}");
         String found = "200 {@2,'kvs':[{'key':'YQ==','create_revision':'2','mod_revision':'2',"
@@ -83,7 +84,48 @@ class GatewayTest {
         assertThat(post("/v3/auth/status", "")).isEqualTo("200 {@2,'authRevision':'1'}");
         assertThat(post("/version", null)).isEqualTo("200 {'etcdserver':'3.5.33','etcdcluster':'3.5.0'}");
         assertThat(post("/health", null)).isEqualTo("200 {'health':'true'}");
+        assertThat(post("/readyz/linearizable_read?verbose", null)).isEqualTo("200 [+]linearizable_read ok\nok\n");
+        assertThat(post("/livez/linearizable_read", null)).startsWith("404");
         assertThat(post("/metrics", null)).contains("\netcd_server_has_leader 1\n");
+    }
+
+    @Test
+    void jsonIsReadAsEtcdReadsIt() throws Exception {
+        post("/v3/kv/put", "{'key':'YQ=='}");
+        for (String right : List.of(
+                "{'key':'YQ=='} x",
+                "{'key':'Y\\nQ=='}",
+                "{'key':[97]}",
+                "{'key':'Yg==','key':'YQ==','limit':' 1'}",
+                "{'key':'AA==','rangeEnd':'AA==','range_end':'AQ=='}")) {
+            assertThat(post("/v3/kv/range", right)).as(right).endsWith("'count':'1'}");
+        }
+        for (String wrong : List.of(
+                "'sort_order':'descend'",
+                "'sort_order':'2'",
+                "'limit':1.5",
+                "'keys_only':'true'",
+                "'range_end':'YQ'")) {
+            assertThat(post("/v3/kv/range", "{'key':'YQ==','new':1," + wrong + "}"))
+                    .as(wrong)
+                    .startsWith("400");
+        }
+        assertThat(post("/v3/kv/txn", "{'compare':[{'key':'YQ==','result':'NOTEQUAL'}]}"))
+                .startsWith("400 {'error':'unknown value \\'NOTEQUAL\\' for enum etcdserverpb.Compare_CompareResult'");
+        assertThat(post("/v3/watch", "{'create_request':{'key':'YQ==','filters':['noput']}}"))
+                .startsWith("400");
+    }
+
+    @Test
+    void anOldClientWithALongHeaderGetsAStreamWithoutChunks() throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            socket.setSoTimeout((int) RawClient.WAIT_SECONDS * 1_000);
+            String request = "POST /v3/lease/keepalive HTTP/1.0\r\nCookie: " + "c".repeat(20_000)
+                    + "\r\nContent-Length: 8\r\n\r\n{\"ID\":1}";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            assertThat(plain(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)))
+                    .endsWith("\r\n\r\n{'result':{@1,'ID':'1'}}\n");
+        }
     }
 
     @Test

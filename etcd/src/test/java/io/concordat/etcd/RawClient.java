@@ -90,6 +90,10 @@ final class RawClient implements AutoCloseable {
             }
         }
 
+        boolean hasArrived() {
+            return !arrived.isEmpty();
+        }
+
         R next() {
             Object next = take();
             if (next instanceof Status status) {

@@ -161,6 +161,15 @@ final class ReferenceStore {
             fail(asked > revision(), EtcdError.FUTURE_REVISION);
             fail(asked != 0 && asked < compacted, EtcdError.COMPACTED);
         }
+        for (int i = 0; i < path.size(); i++) {
+            PutRequest put = path.get(i).getRequestPut();
+            fail(
+                    (put.getIgnoreValue() || put.getIgnoreLease())
+                            && path.subList(0, i).stream()
+                                    .map(RequestOp::getRequestDeleteRange)
+                                    .anyMatch(delete -> covers(delete.getKey(), delete.getRangeEnd(), put.getKey())),
+                    EtcdError.KEY_NOT_FOUND);
+        }
         for (RequestOp op : path) {
             if (op.hasRequestPut()) {
                 put(op.getRequestPut());
@@ -227,11 +236,9 @@ final class ReferenceStore {
     private void delete(KeyValue old) {
         working.remove(old.getKey());
         KeyValue.Builder kv = KeyValue.newBuilder().setKey(old.getKey()).setModRevision(revision() + 1);
-        written.add(Event.newBuilder()
-                .setType(Event.EventType.DELETE)
-                .setKv(kv)
-                .setPrevKv(old)
-                .build());
+        Event.Builder event = Event.newBuilder().setType(Event.EventType.DELETE).setKv(kv);
+        KeyValue committed = states.get((int) revision()).get(old.getKey());
+        written.add((committed == null ? event : event.setPrevKv(committed)).build());
     }
 
     private void commit() {

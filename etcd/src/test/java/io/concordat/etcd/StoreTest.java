@@ -7,6 +7,7 @@ import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.change.internal.Revisions;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdStore;
@@ -31,8 +32,9 @@ class StoreTest {
     private StoreView view;
     private long now;
     private long index;
+    private int revision = Revisions.NEWEST;
 
-    private record Sent(Bytes bytes, long clusterNanos, long index) implements Command {
+    private record Sent(Bytes bytes, long clusterNanos, long index, int revision) implements Command {
         @Override
         public Bytes session() {
             return Bytes.EMPTY;
@@ -58,7 +60,7 @@ class StoreTest {
     private void pass(long nanos) {
         now += nanos;
         while (store.nextDeadline() <= now) {
-            store.expire(new Sent(Bytes.EMPTY, now, index));
+            store.expire(new Sent(Bytes.EMPTY, now, index, revision));
         }
         store.settled(++index, now);
     }
@@ -70,7 +72,8 @@ class StoreTest {
 
     private String run(Bytes command) {
         try {
-            StoreReply reply = Protobuf.decode(StoreReply.parser(), store.apply(new Sent(command, now, index)));
+            StoreReply reply =
+                    Protobuf.decode(StoreReply.parser(), store.apply(new Sent(command, now, index, revision)));
             store.settled(++index, now);
             return reply.getError() == 0 ? "ok" : EtcdError.of(reply.getError()).name();
         } catch (MalformedException e) {
@@ -124,6 +127,71 @@ class StoreTest {
         pass(SECOND);
         assertThat(put("c", 4_000)).isEqualTo("ok");
         assertThat(keys()).containsExactly("b", "c");
+    }
+
+    @Test
+    void theAlarmSoundsFromARefusedPutUntilThatPutWouldFit() {
+        run("rules { quota_bytes: 10000 }");
+        assertThat(List.of(put("a", 3_000), put("b", 3_000))).containsOnly("ok");
+        assertThat(view.figures().isFull()).isFalse();
+        assertThat(List.of(put("c", 4_000), put("small", 1))).containsExactly("NO_SPACE", "ok");
+        open();
+        assertThat(view.figures().isFull()).isTrue();
+        put("a", 0);
+        run("compact: 5");
+        pass(SECOND);
+        assertThat(view.figures().isFull()).isFalse();
+
+        assertThat(List.of(run("alarm: RAISE_ALARM"), put("d", 1), run("alarm: CLEAR_ALARM"), put("d", 1)))
+                .containsExactly("ok", "NO_SPACE", "ok", "ok");
+    }
+
+    /** A delete takes as much room as the put of an empty value. */
+    @Test
+    void aStoreThatIsFullOfEmptyValuesIsEmptiedByOneDeleteAndOneCompaction() {
+        run("rules { quota_bytes: 10000 }");
+        assertThat(IntStream.range(0, 40).mapToObj(i -> put("k" + i, 0))).endsWith("NO_SPACE");
+        run("txn { success { request_delete_range { key: 'k' range_end: 'l' } } }");
+        long deleted = view.revision();
+        run("compact: " + deleted);
+        open();
+        pass(SECOND);
+        pass(SECOND);
+        open();
+        assertThat(view.figures().bytes()).isZero();
+        assertThat(put("k", 5_000)).isEqualTo("ok");
+        assertThat(view.revision()).isEqualTo(deleted + 2);
+    }
+
+    @Test
+    void aKeyThatOneTransactionDeletesAndPutsOutlivesTheCompaction() {
+        put("k", 1);
+        put("old", 1);
+        String deleteAll = "txn { success { request_delete_range { key: '\\0' range_end: '\\0' } } ";
+        assertThat(run(deleteAll + "success { request_put { key: 'k' ignore_value: true } } }"))
+                .isEqualTo("KEY_NOT_FOUND");
+        assertThat(run(deleteAll + "success { request_put { key: 'k' } } }")).isEqualTo("ok");
+        put("later", 1);
+        run("compact: 5");
+        pass(SECOND);
+        assertThat(keys()).containsExactly("k", "later");
+        open();
+        assertThat(keys()).containsExactly("k", "later");
+        assertThat(view.figures().outdatedBytes()).isZero();
+    }
+
+    @Test
+    void aLogOfTheThirdRevisionStoresNoAlarmAndWritesNoKeyTwice() {
+        revision = 3;
+        run("rules { quota_bytes: 1000 }");
+        int before = state.fingerprint();
+        assertThat(List.of(
+                        put("k", 2_000),
+                        run("alarm: RAISE_ALARM"),
+                        run("txn { success { request_delete_range { key: 'a' range_end: '\\0' } }"
+                                + " success { request_put { key: 'k' } } }")))
+                .containsExactly("NO_SPACE", "MALFORMED", "DUPLICATE_KEY");
+        assertThat(state.fingerprint()).isEqualTo(before);
     }
 
     @Test

@@ -168,6 +168,9 @@ final class WatchingClient implements Responder {
                 }
             } else {
                 verifyEvents(message.getEventsList(), open.get(id), reference);
+                assertThat(open.get(id).takeUpTo(revision, reference))
+                        .as("events that the header covers, and that are not sent yet")
+                        .isEmpty();
                 events += message.getEventsCount();
             }
         }

@@ -351,6 +351,11 @@ public final class Services implements StateMachine {
         }
 
         @Override
+        public void waiveStateLimits() {
+            command().waiveStateLimits();
+        }
+
+        @Override
         public long index() {
             return command().index();
         }

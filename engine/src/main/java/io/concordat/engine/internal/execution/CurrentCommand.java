@@ -14,6 +14,8 @@ import java.util.function.Function;
  * Events are held until the call has succeeded.
  */
 final class CurrentCommand implements Command {
+    private static final int WAIVER_REVISION = 4;
+
     private final MachineCalls calls;
     private final int revision;
     private final GroupRights rights;
@@ -23,6 +25,7 @@ final class CurrentCommand implements Command {
     private Bytes session = Bytes.EMPTY;
     private Bytes bytes = Bytes.EMPTY;
     private long number;
+    private boolean waived;
     /** The session of the last command in this batch. Its bundle renews it. */
     private Bytes renewed = Bytes.EMPTY;
 
@@ -55,6 +58,7 @@ final class CurrentCommand implements Command {
         renewed = ofSession;
         number = commandNumber;
         bytes = commandBytes;
+        waived = false;
     }
 
     @Override
@@ -92,6 +96,15 @@ final class CurrentCommand implements Command {
             return clusterNanos;
         }
         return id.equals(renewed) ? meant.deadlineIfRenewed(clusterNanos) : meant.deadline;
+    }
+
+    @Override
+    public void waiveStateLimits() {
+        waived = revision() >= WAIVER_REVISION;
+    }
+
+    boolean hasWaivedLimits() {
+        return waived;
     }
 
     @Override

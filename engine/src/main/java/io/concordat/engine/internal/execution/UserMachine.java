@@ -250,7 +250,7 @@ public final class UserMachine {
         try {
             Bytes reply = calls.writing("apply", () -> machine.apply(moment));
             long growth = state.bytes() - before;
-            if (!quota.admits(client, growth) && !hasOwnStructure()) {
+            if (!quota.admits(client, growth) && !moment.hasWaivedLimits() && !hasOwnStructure()) {
                 undo(!calls.writing("keyedOnly", () -> machine.keyedOnly(command)));
                 throw full();
             }

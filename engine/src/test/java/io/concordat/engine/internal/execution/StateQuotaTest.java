@@ -9,12 +9,16 @@ import io.concordat.api.StateMachine;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A client that only adds meets a bound, and the others still write. */
 class StateQuotaTest {
@@ -39,6 +43,9 @@ class StateQuotaTest {
         @Override
         public Bytes apply(Command command) {
             state.put(command.bytes(), Bytes.wrap(new byte[20_000]));
+            if (command.bytes().equals(Bytes.utf8("waived"))) {
+                command.waiveStateLimits();
+            }
             return Bytes.EMPTY;
         }
 
@@ -67,6 +74,20 @@ class StateQuotaTest {
         assertThat(TestGroup.describe(refused.results().get(1))).isEqualTo("STATE_FULL STATE_FULL");
         assertThat(plain.query(Bytes.utf8("x"))).isEqualTo(Bytes.utf8("absent"));
         assertThat(made).hasValue(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,absent", "4,there"})
+    void aMachineCanWaiveTheLimitsForOneCommandFromTheFourthRevisionOn(int revision, String expected) {
+        GroupMachine plain = GroupMachine.empty(
+                TestGroup.CONTEXT,
+                Limits.DEFAULTS,
+                EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), SMALL),
+                Plain::new);
+        plain.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
+        plain.apply(log.entry(1, greedy.open(1_000_000), greedy.commands(1, "waived", "next")));
+        assertThat(plain.query(Bytes.utf8("waived"))).isEqualTo(Bytes.utf8(expected));
+        assertThat(plain.query(Bytes.utf8("next"))).isEqualTo(Bytes.utf8("absent"));
     }
 
     private String run(LogEntry entry) {

@@ -162,7 +162,7 @@ public final class Calls {
                                 request.getAction() == AlarmRequest.AlarmAction.GET
                                         ? Caller.ANY_USER
                                         : Permit::requireRoot)
-                        .thenCompose(view -> calls.alarm(request)));
+                        .thenCompose(view -> calls.alarm(caller, request)));
         unary(
                 service + "Defragment",
                 "maintenance/defragment",

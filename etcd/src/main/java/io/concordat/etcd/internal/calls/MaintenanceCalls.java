@@ -20,6 +20,8 @@ import io.concordat.etcd.internal.wire.Maintenance.HashResponse;
 import io.concordat.etcd.internal.wire.Maintenance.MemberListResponse;
 import io.concordat.etcd.internal.wire.Maintenance.MoveLeaderRequest;
 import io.concordat.etcd.internal.wire.Maintenance.StatusResponse;
+import io.concordat.etcd.internal.wire.Store.AlarmChange;
+import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -66,7 +68,7 @@ public final class MaintenanceCalls {
             if (status.leader() == 0) {
                 response.addErrors(EtcdError.NO_LEADER.text());
             }
-            if (figures.isFull()) {
+            if (store.isFull(view)) {
                 response.addErrors("memberID:" + header.getMemberId() + " alarm:NOSPACE");
             }
             return response.build();
@@ -80,21 +82,46 @@ public final class MaintenanceCalls {
                 .build());
     }
 
-    /** The alarm follows from the size of the store. It cannot be raised, and comes back until there is room. */
-    CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
-        if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
-            throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: an alarm cannot be raised by hand");
-        }
-        return store.linearizable().thenApply(view -> {
-            ResponseHeader header = store.header(view.revision());
-            AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(header);
-            if (view.figures().isFull()) {
-                response.addAlarms(AlarmMember.newBuilder()
-                        .setMemberID(header.getMemberId())
-                        .setAlarm(AlarmType.NOSPACE));
-            }
-            return response.build();
+    /** The store has one alarm for all members. The response names it if it sounds, or was just raised or cleared. */
+    CompletableFuture<AlarmResponse> alarm(Caller caller, AlarmRequest request) {
+        boolean noSpace = request.getAlarm() == AlarmType.NOSPACE;
+        return store.linearizable().thenCompose(view -> switch (request.getAction()) {
+            case GET -> alarms(view, store.isFull(view) && (noSpace || request.getAlarm() == AlarmType.NONE));
+            case ACTIVATE -> request.getAlarm() == AlarmType.NONE ? alarms(view, false) : raise(caller, noSpace, view);
+            case DEACTIVATE -> noSpace ? clear(caller, view) : alarms(view, false);
+            case UNRECOGNIZED -> throw EtcdError.MALFORMED.exception();
         });
+    }
+
+    private CompletableFuture<AlarmResponse> raise(Caller caller, boolean noSpace, StoreView view) {
+        if (!noSpace) {
+            throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: only NOSPACE can be raised by hand");
+        }
+        return Stages.recover(
+                        caller.write(StoreCommand.newBuilder().setAlarm(AlarmChange.RAISE_ALARM)),
+                        EtcdError.MALFORMED,
+                        () -> CompletableFuture.failedFuture(new EtcdException(
+                                EtcdException.UNIMPLEMENTED, "concordat: an alarm by hand needs `concordat upgrade`")))
+                .thenCompose(reply -> alarms(view, true));
+    }
+
+    private CompletableFuture<AlarmResponse> clear(Caller caller, StoreView view) {
+        boolean sounded = store.isFull(view);
+        store.refusals.forget();
+        return view.figures().wantedBytes() == 0
+                ? alarms(view, sounded)
+                : caller.write(StoreCommand.newBuilder().setAlarm(AlarmChange.CLEAR_ALARM))
+                        .thenCompose(reply -> alarms(view, sounded));
+    }
+
+    private CompletableFuture<AlarmResponse> alarms(StoreView view, boolean noSpace) {
+        ResponseHeader header = store.header(view.revision());
+        AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(header);
+        if (noSpace) {
+            response.addAlarms(
+                    AlarmMember.newBuilder().setMemberID(header.getMemberId()).setAlarm(AlarmType.NOSPACE));
+        }
+        return CompletableFuture.completedFuture(response.build());
     }
 
     /** There is no file to defragment. */

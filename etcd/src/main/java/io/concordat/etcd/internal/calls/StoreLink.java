@@ -55,6 +55,7 @@ public final class StoreLink {
     private static final int ALWAYS_FITS = (16 << 10) - PART_OVERHEAD;
 
     final Availability availability = new Availability();
+    final SpaceRefusals refusals = new SpaceRefusals();
     final ScheduledExecutorService loop;
     private final Backend backend;
     private final AppliedViews views;
@@ -191,7 +192,11 @@ public final class StoreLink {
 
     /** Whether etcd would have raised its alarm NOSPACE. */
     public boolean isFull() {
-        return availability.hasCaughtUp() && newest().figures().isFull();
+        return availability.hasCaughtUp() && isFull(newest());
+    }
+
+    boolean isFull(StoreView view) {
+        return view.figures().isFull() || refusals.persist(view.figures().room(), System.nanoTime());
     }
 
     /** The newest view of this node, which may lack writes that were answered. */
@@ -246,7 +251,12 @@ public final class StoreLink {
         CompletableFuture<Outcome> sent =
                 encoded.length() <= most ? writes.submit(encoded) : upload(encoded, most, command.getSender());
         writing.incrementAndGet();
-        return sent.thenApply(this::reply).whenComplete((reply, thrown) -> written());
+        return sent.thenApply(this::reply).whenComplete((reply, thrown) -> {
+            if (thrown != null && Stages.errorOf(thrown).code() == EtcdError.NO_SPACE.code()) {
+                refusals.note(newest().figures().room(), System.nanoTime());
+            }
+            written();
+        });
     }
 
     private CompletableFuture<Outcome> upload(Bytes command, int most, ByteString sender) {

@@ -139,7 +139,7 @@ final class Compaction {
             if (event == null) {
                 cursor = Place.after(cursor.revision());
             } else {
-                keyspace.clearBefore(event, whole);
+                keyspace.clearBefore(cursor, event, whole);
                 cursor = new Place(cursor.revision(), cursor.part() + 1);
                 left--;
             }

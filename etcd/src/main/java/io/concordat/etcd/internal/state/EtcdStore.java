@@ -9,6 +9,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;
@@ -57,7 +58,8 @@ public final class EtcdStore implements StateMachine {
             Leases leases,
             Compaction compaction,
             Uploads uploads,
-            AccountTable accounts) {
+            AccountTable accounts,
+            SpaceAlarm alarm) {
         long bytes() {
             return keyspace.bytes() + leases.bytes() + uploads.bytes();
         }
@@ -78,7 +80,8 @@ public final class EtcdStore implements StateMachine {
                 new Leases(state, keyspace),
                 new Compaction(state, keyspace),
                 new Uploads(state),
-                new AccountTable(state));
+                new AccountTable(state),
+                new SpaceAlarm(state));
         Bytes stored = state.get(RULES);
         rules = stored == null
                 ? FIRST_RULES
@@ -96,6 +99,7 @@ public final class EtcdStore implements StateMachine {
     @Override
     public Bytes apply(Command command) {
         StoreReply.Builder reply = StoreReply.newBuilder();
+        boolean adds = false;
         try {
             StoreCommand request = Protobuf.decode(StoreCommand.parser(), command.bytes());
             Accounts accounts = store().accounts.current();
@@ -107,25 +111,33 @@ public final class EtcdStore implements StateMachine {
             if (!request.hasRules() && !request.hasPart()) {
                 new Permit(accounts, store().keyspace.leased(), sender).check(request);
             }
-            execute(request, command, reply);
+            adds = execute(request, command, reply);
         } catch (MalformedException e) {
             reply.setError(EtcdError.MALFORMED.code());
         } catch (EtcdException e) {
             reply.setError(e.code());
         }
+        if (!adds) {
+            // A delete adds an event for each key, and frees the space only with a later compaction.
+            command.waiveStateLimits();
+        }
         return Protobuf.encode(
                 reply.setIndex(command.index()).setRevision(store().keyspace.revision()));
     }
 
-    private void execute(StoreCommand request, Command command, StoreReply.Builder reply) throws MalformedException {
+    /** Returns whether the command has added something that needed room in the quota. */
+    private boolean execute(StoreCommand request, Command command, StoreReply.Builder reply) throws MalformedException {
         Opened store = store();
+        StoreRules logged = ThirdRevisionRules.orPresent(command.revision());
         long now = command.clusterNanos();
+        long cost = 0;
         switch (request.getKindCase()) {
-            case PUT -> put(request.getPut(), now);
-            case TXN -> txn(request.getTxn(), now, reply);
+            case PUT -> cost = put(request.getPut(), logged, now);
+            case TXN -> cost = txn(request.getTxn(), logged, now, reply);
             case COMPACT -> store.compaction.compact(request.getCompact(), now);
             case GRANT -> {
-                requireRoom(StoredEvent.OVERHEAD);
+                cost = StoredEvent.OVERHEAD;
+                requireRoom(cost, logged);
                 LeaseGrantRequest grant = request.getGrant();
                 describe(store.leases.grant(grant.getID(), grant.getTTL(), now), now, reply);
             }
@@ -134,17 +146,27 @@ public final class EtcdStore implements StateMachine {
             case TIME_TO_LIVE -> describe(store.leases.get(request.getTimeToLive()), now, reply);
             case RULES -> adopt(request.getRules());
             case PART -> {
-                requireRoom(StoredEvent.cost(0, request.getPart().getContent().size()));
+                cost = StoredEvent.cost(0, request.getPart().getContent().size());
+                requireRoom(cost, logged);
                 store.uploads.add(command.clientKey(), request.getPart(), now);
             }
             case ASSEMBLE -> throw EtcdError.MALFORMED.exception();
             case KIND_NOT_SET -> {
-                if (command.revision() < Accounts.ENGINE_REVISION) {
-                    throw EtcdError.MALFORMED.exception();
-                }
+                logged.requireManagement();
+                manage(request);
+            }
+        }
+        return cost > 0;
+    }
+
+    private void manage(StoreCommand request) throws MalformedException {
+        Opened store = store();
+        switch (request.getAlarm()) {
+            case RAISE_ALARM -> store.alarm.raise(SpaceAlarm.BY_HAND);
+            case CLEAR_ALARM -> store.alarm.clear();
+            case NO_ALARM_CHANGE, UNRECOGNIZED ->
                 store.accounts.apply(
                         Protobuf.decode(AccountChange.parser(), Protobuf.bytes(request.getAccountChange())));
-            }
         }
     }
 
@@ -152,16 +174,20 @@ public final class EtcdStore implements StateMachine {
         reply.setGrantedSeconds(lease.seconds()).setRemainingSeconds(lease.remainingSeconds(now));
     }
 
-    private void put(PutRequest put, long now) {
+    /** Returns its cost. */
+    private long put(PutRequest put, StoreRules logged, long now) {
         Requests.check(put);
         requireLease(put);
-        requireRoom(costOf(put));
+        long cost = costOf(put);
+        requireRoom(cost, logged);
         store().keyspace.put(put, now);
         store().keyspace.commit();
+        return cost;
     }
 
-    private void txn(TxnRequest txn, long now, StoreReply.Builder reply) {
-        Requests.check(txn);
+    /** Returns the cost of its puts. */
+    private long txn(TxnRequest txn, StoreRules logged, long now, StoreReply.Builder reply) {
+        Requests.check(txn, logged);
         Keyspace keyspace = store().keyspace;
         TxnPath path = TxnPath.of(txn, keyspace.history(), keyspace.revision());
         long cost = 0;
@@ -172,7 +198,8 @@ public final class EtcdStore implements StateMachine {
             }
         }
         path.checkRanges(store().compaction.compacted(), keyspace.revision());
-        requireRoom(cost);
+        path.checkKeptParts();
+        requireRoom(cost, logged);
         reply.addAllBranches(path.branches());
         for (RequestOp op : path.operations()) {
             if (op.hasRequestPut()) {
@@ -184,6 +211,7 @@ public final class EtcdStore implements StateMachine {
             }
         }
         keyspace.commit();
+        return cost;
     }
 
     private void requireLease(PutRequest put) {
@@ -206,9 +234,15 @@ public final class EtcdStore implements StateMachine {
         return StoredEvent.cost(put.getKey().size(), put.getValue().size());
     }
 
-    private void requireRoom(long cost) {
-        if (cost > 0 && store().bytes() + cost > rules.getQuotaBytes()) {
+    private void requireRoom(long cost, StoreRules logged) {
+        SpaceAlarm alarm = store().alarm;
+        long room = rules.getQuotaBytes() - store().bytes();
+        if (cost > 0 && (cost > room || alarm.wanted() == SpaceAlarm.BY_HAND)) {
+            // Otherwise one put that is larger than the quota would raise an alarm that never ends.
+            logged.refused(alarm, Math.min(cost, rules.getQuotaBytes() / 2));
             throw EtcdError.NO_SPACE.exception();
+        } else if (cost > 0) {
+            alarm.sawRoom(room);
         }
     }
 
@@ -233,7 +267,15 @@ public final class EtcdStore implements StateMachine {
     public long nextDeadline() {
         Opened store = store();
         long first = Math.min(store.leases.nextDeadline(), store.uploads.nextDeadline());
-        return Math.min(first, store.compaction.nextDeadline(rules));
+        return isFullOfDeletes() ? 0 : Math.min(first, store.compaction.nextDeadline(rules));
+    }
+
+    /** The deletes of the compacted revision stay, and a full store admits no put that would make a later one. */
+    private boolean isFullOfDeletes() {
+        Opened store = store();
+        return store.alarm.wanted() > 0
+                && store.compaction.compacted() == store.keyspace.revision()
+                && store.keyspace.endsWithDeletes();
     }
 
     @Override
@@ -241,6 +283,10 @@ public final class EtcdStore implements StateMachine {
         Opened store = store();
         store.leases.expire(due.clusterNanos());
         store.uploads.expire(due.clusterNanos());
+        if (isFullOfDeletes()) {
+            store.keyspace.skipTo(store.keyspace.revision() + 1);
+            store.compaction.compact(store.keyspace.revision(), due.clusterNanos());
+        }
         store.compaction.expire(rules, due.clusterNanos());
     }
 
@@ -275,6 +321,7 @@ public final class EtcdStore implements StateMachine {
                 store.bytes(),
                 keyspace.outdatedBytes(),
                 rules,
+                store.alarm.wanted(),
                 store.accounts.current());
         readers.accept(new StoreView(index, figures, keyspace.frozen(), store.leases.byId(), keyspace.leased()));
     }

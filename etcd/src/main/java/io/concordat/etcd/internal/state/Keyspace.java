@@ -16,6 +16,7 @@ final class Keyspace {
     private Tree<Boolean> leased = new Tree<>();
 
     private long revision = 1;
+    private long lastDelete;
     private int parts;
     private long bytes;
     private long outdatedBytes;
@@ -34,6 +35,11 @@ final class Keyspace {
     /** The last complete revision. Its events are never cleared, so it survives a restart; see {@link #skipTo}. */
     long revision() {
         return revision;
+    }
+
+    /** Whether the present revision has deleted a key. */
+    boolean endsWithDeletes() {
+        return lastDelete == revision;
     }
 
     long bytes() {
@@ -121,6 +127,7 @@ final class Keyspace {
         Bytes key = event.key();
         Versions known = Objects.requireNonNullElse(index.get(key), Versions.NONE);
         index = index.with(key, known.with(place, event.isDelete()));
+        lastDelete = event.isDelete() ? place.revision() : lastDelete;
         bytes += event.cost();
         outdatedBytes += (old == null ? 0 : old.cost()) + (event.isDelete() ? event.cost() : 0);
         long oldLease = old == null ? 0 : old.lease();
@@ -135,17 +142,18 @@ final class Keyspace {
     /** Removes all events that a compaction at the present revision makes needless. */
     void clearAll() {
         index.scan(KeyRange.ALL, (key, versions) -> {
-            clearBefore(history().existing(versions.newest()), revision);
+            clearBefore(versions.newest(), history().existing(versions.newest()), revision);
             return true;
         });
     }
 
-    /** Removes the earlier events of this one's key. A delete goes as well, unless watchers can still ask for it. */
-    void clearBefore(StoredEvent event, long compacted) {
+    /** Removes the earlier events of its key, and a delete itself. Those of {@code compacted} stay for watchers. */
+    void clearBefore(Place place, StoredEvent event, long compacted) {
         Bytes key = event.key();
         Versions versions = Objects.requireNonNull(index.get(key));
-        long firstKept = event.isDelete() && event.revision() < compacted ? event.revision() + 1 : event.revision();
-        while (!versions.isEmpty() && versions.oldest().revision() < firstKept) {
+        Place firstKept =
+                place.revision() >= compacted ? new Place(compacted, 0) : event.isDelete() ? place.following() : place;
+        while (!versions.isEmpty() && versions.oldest().compareTo(firstKept) < 0) {
             long cost = history().existing(versions.oldest()).cost();
             bytes -= cost;
             outdatedBytes -= cost;

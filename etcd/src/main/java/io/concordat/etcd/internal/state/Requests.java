@@ -2,16 +2,11 @@ package io.concordat.etcd.internal.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
-import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** The checks of a request that need no state. The front makes them, and the store again: any client can submit. */
@@ -39,10 +34,13 @@ public final class Requests {
         }
     }
 
-    /** After it, no path through the transaction writes a key twice. */
     public static void check(TxnRequest txn) {
+        check(txn, StoreRules.PRESENT);
+    }
+
+    static void check(TxnRequest txn, StoreRules rules) {
         checkOperations(txn, MAX_OPERATIONS);
-        Footprint unused = footprint(txn);
+        rules.checkDuplicates(txn);
     }
 
     /** Of a write. Only the front checks it. */
@@ -88,50 +86,5 @@ public final class Requests {
             }
         }
         return false;
-    }
-
-    /** The two branches exclude each other, so they may share keys. */
-    private static Footprint footprint(TxnRequest txn) {
-        return footprint(txn.getSuccessList()).add(footprint(txn.getFailureList()));
-    }
-
-    private static Footprint footprint(List<RequestOp> branch) {
-        Footprint all = new Footprint();
-        for (RequestOp op : branch) {
-            Footprint own = op.hasRequestTxn() ? footprint(op.getRequestTxn()) : new Footprint();
-            if (op.hasRequestPut()) {
-                own.puts.add(Protobuf.bytes(op.getRequestPut().getKey()));
-            } else if (op.hasRequestDeleteRange()) {
-                DeleteRangeRequest delete = op.getRequestDeleteRange();
-                own.deletes.add(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
-            }
-            if (own.puts.stream().anyMatch(all.puts::contains) || own.deletesPutOf(all) || all.deletesPutOf(own)) {
-                throw EtcdError.DUPLICATE_KEY.exception();
-            }
-            all.add(own);
-        }
-        return all;
-    }
-
-    /** What some operations may write. */
-    private static final class Footprint {
-        final TreeSet<Bytes> puts = new TreeSet<>();
-        final List<KeyRange> deletes = new ArrayList<>();
-
-        Footprint add(Footprint other) {
-            puts.addAll(other.puts);
-            deletes.addAll(other.deletes);
-            return this;
-        }
-
-        boolean deletesPutOf(Footprint other) {
-            for (KeyRange range : deletes) {
-                Bytes first = other.puts.ceiling(range.from());
-                if (first != null && range.endsAfter(first)) {
-                    return true;
-                }
-            }
-            return false;
-        }
     }
 }

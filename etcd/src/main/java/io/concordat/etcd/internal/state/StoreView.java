@@ -29,17 +29,25 @@ public final class StoreView {
      * @param whole the history is still there from this revision on, which is at most {@code compacted}
      * @param bytes heap by estimate, as the quota counts it
      * @param outdatedBytes the part of it that a compaction can free
+     * @param wantedBytes as {@link SpaceAlarm#wanted}
      */
     public record Figures(
-            long revision, long compacted, long whole, long bytes, long outdatedBytes, Rules rules, Accounts accounts) {
+            long revision,
+            long compacted,
+            long whole,
+            long bytes,
+            long outdatedBytes,
+            Rules rules,
+            long wantedBytes,
+            Accounts accounts) {
         /** Negative after large deletes, and under a lowered quota. */
         public long room() {
             return rules.getQuotaBytes() - bytes;
         }
 
-        /** Whether not even a small put has room. */
+        /** Whether a write that was refused still has no room, or not even a small put has. */
         public boolean isFull() {
-            return bytes + 4 * StoredEvent.OVERHEAD > rules.getQuotaBytes();
+            return room() < Math.max(wantedBytes, 4 * StoredEvent.OVERHEAD);
         }
     }
 

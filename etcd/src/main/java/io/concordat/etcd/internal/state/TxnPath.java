@@ -1,8 +1,12 @@
 package io.concordat.etcd.internal.state;
 
 import com.google.protobuf.ByteString;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Protobuf;
 import io.concordat.etcd.internal.wire.Kv.Compare;
+import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;
+import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
 import java.util.ArrayList;
@@ -60,6 +64,23 @@ record TxnPath(List<Boolean> branches, List<RequestOp> operations) {
             case LESS -> order < 0;
             case UNRECOGNIZED -> throw EtcdError.MALFORMED.exception();
         };
+    }
+
+    /** Throws if a put keeps the value or the lease of a key that an earlier operation deletes. */
+    void checkKeptParts() {
+        List<KeyRange> deleted = new ArrayList<>();
+        for (RequestOp op : operations) {
+            PutRequest put = op.getRequestPut();
+            if (op.hasRequestDeleteRange()) {
+                DeleteRangeRequest delete = op.getRequestDeleteRange();
+                deleted.add(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
+            } else if (put.getIgnoreValue() || put.getIgnoreLease()) {
+                Bytes key = Protobuf.bytes(put.getKey());
+                if (deleted.stream().anyMatch(range -> range.contains(key))) {
+                    throw EtcdError.KEY_NOT_FOUND.exception();
+                }
+            }
+        }
     }
 
     /** Throws if a range on the way asks for a revision that the store does not have. */

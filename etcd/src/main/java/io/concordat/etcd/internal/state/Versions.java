@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of one key's events, oldest first, at most one in each revision.
+ * The places of one key's events, oldest first.
  *
  * <p>Each instance is immutable. Successive ones share an array, of which each reads only its own slots, so a key with
  * a long history costs O(1) for each write. Only the newest instance may be extended.

@@ -1,0 +1,21 @@
+package io.concordat.etcd.internal.state;
+
+import io.concordat.etcd.internal.wire.Kv.TxnRequest;
+
+/** The steps of a command that depend on the engine revision of its log entry, as the newest revision takes them. */
+public interface StoreRules {
+    StoreRules PRESENT = new StoreRules() {};
+
+    /** Throws if a transaction may write one key twice. */
+    default void checkDuplicates(TxnRequest txn) {
+        Duplicates.check(txn);
+    }
+
+    /** A write that costs so many bytes was refused. */
+    default void refused(SpaceAlarm alarm, long cost) {
+        alarm.raise(cost);
+    }
+
+    /** Throws unless there are commands for alarms, users and roles. */
+    default void requireManagement() {}
+}
