@@ -21,9 +21,9 @@ const ALL_JSON = `"key":"${base64('k')}","range_end":"${base64('l')}"`;
 const BY_VALUE = Buffer.from([5 << 3, 2, 6 << 3, 4]);
 const WITH_PREVIOUS = Buffer.from([6 << 3, 1]);
 
-const connect = () => http2.connect(`http://127.0.0.1:${port}`, {maxSessionMemory: 1e5, settings: {initialWindowSize: 1 << 20}})
+const connect = window => http2.connect(`http://127.0.0.1:${port}`, {maxSessionMemory: 1e5, settings: {initialWindowSize: window}})
   .on('connect', session => session.setLocalWindowSize(1 << 24)).on('error', () => {});
-const session = connect();
+const session = connect(1 << 20);
 
 function open(on, method, parts) {
   const call = on.request({':method': 'POST', ':path': '/etcdserverpb.' + method, 'content-type': 'application/grpc', te: 'trailers'});
@@ -66,7 +66,7 @@ const sizeIsBelow = async bytes => (await post('/v3/maintenance/status', '{}')).
 async function stage(name, work) {
   const start = Date.now();
   seen[name] = {...await work(), seconds: (Date.now() - start) / 1000};
-  console.error(name, JSON.stringify(seen[name]));
+  console.error(name, JSON.stringify(seen[name]), seen.wrong.length, 'wrong so far');
   check(`a read after ${name}`, (await grpc('KV/Range', [field(1, 'none')])).status === 'ok');
 }
 
@@ -93,7 +93,7 @@ async function largeReads() {
 }
 
 async function largeDelete() {
-  const stalled = connect(), watch = field(1, ALL, WITH_PREVIOUS), json = `{"create_request":{${ALL_JSON},"prev_kv":true}}`;
+  const stalled = connect(1 << 14), watch = field(1, ALL, WITH_PREVIOUS), json = `{"create_request":{${ALL_JSON},"prev_kv":true}}`;
   const calls = scaled(5000, 100);
   await many(calls, () => new Promise(done => open(stalled, 'Watch/Watch', [watch]).pause().on('response', done).on('close', done)));
   const sockets = await many(scaled(300, 20), () => unread(request('/v3/watch', json)));

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# The steps of docs/use/etcd.md with etcdctl: make-mirror copies a real etcd and follows its changes, and a saved snapshot is loaded
-# into another cluster. Needs etcd and etcdctl (Debian: apt-get install etcd-server etcd-client).
+# The steps of docs/use/etcd.md with etcdctl: make-mirror copies a real etcd and follows its changes, and the snapshots of both
+# are restored. Needs etcd and etcdctl (Debian: apt-get install etcd-server etcd-client).
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/etcd.sh"
 needs etcd etcdctl curl
-new_cluster c --set services=$SERVICES && new_cluster restored --nodes 1 --set services=etcd || exit 1
+new_cluster c --set services=$SERVICES || exit 1
 NEW=$(endpoints c | cut -d, -f1)
 PORT=$(($(free_base_port) + 60))
 OLD=http://127.0.0.1:$PORT
@@ -26,11 +26,22 @@ at "$OLD" del --prefix /app/1 > /dev/null
 at "$OLD" put /app/2 changed > /dev/null
 expect "changes follow" within 30 equal "$OLD" "$NEW"
 
-expect "a snapshot is saved" at "$NEW" snapshot save "$WORK/keys.db"
-head -c -32 "$WORK/keys.db" | grep . | while read -r call body; do
-  curl -sSf -o /dev/null "$(endpoints restored)/v3/$call" -d @- <<< "$body"
-done
-expect "it restores the keys" equal "$OLD" "$(endpoints restored)"
+# restores NAME URL: its keys come back with their revisions, versions and leases
+restores() {
+  local dir=$WORK/$1 keys='.kvs | sort_by(.key)'
+  at "$2" put --lease "$(at "$2" lease grant 600 | awk '{ print $2 }')" /leased x > /dev/null && at "$2" snapshot save "$dir.db" \
+    && "$CONCORDAT" restore "$dir.db" "$dir" --nodes 1 --base-port "$(free_base_port)" || return 1
+  CLUSTERS+=("$dir")
+  "$CONCORDAT" cluster up "$dir" && within 30 curl -f "$(endpoints "$1")/health" \
+    && [ "$(at "$2" get --prefix '' -w json | jq -c "$keys")" = "$(at "$(endpoints "$1")" get --prefix '' -w json | jq -c "$keys")" ] \
+    && at "$(endpoints "$1")" lease list | grep -q 'found 1 leases' && at "$(endpoints "$1")" put /new x && "$CONCORDAT" cluster down "$dir"
+}
+kill "${STARTED[1]}"
+expect "Concordat's snapshot is restored" restores ours "$NEW"
+expect "etcd's snapshot is restored" restores theirs "$OLD"
+head -c -512 "$WORK/theirs.db" > "$WORK/short.db"
+"$CONCORDAT" restore "$WORK/short.db" "$WORK/short"
+expect "a snapshot that was cut short is refused" test $? = 7 -a ! -e "$WORK/short"
 expect "a command runs under a lock" at "$NEW" lock job true
 expect "the member list leads to healthy endpoints" at "$NEW" endpoint health --cluster
 expect "all have the same hash" test "$(at "$NEW" endpoint hashkv --cluster | awk '{ print $2 }' | sort -u | wc -l)" = 1

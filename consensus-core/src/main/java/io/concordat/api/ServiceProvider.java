@@ -30,6 +30,11 @@ public interface ServiceProvider {
         return List.of();
     }
 
+    /** Reads files of this service's data for {@code concordat restore}; empty if the service has none. */
+    default Optional<DumpReader> dumpReader() {
+        return Optional.empty();
+    }
+
     /** Creates what runs beside the machines of one group on one node; empty if the service has no such part. */
     default Optional<ServiceFront> front() {
         return Optional.empty();

@@ -1,5 +1,6 @@
 package io.concordat.etcd;
 
+import io.concordat.api.DumpReader;
 import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
 import io.concordat.api.StateMachine;
@@ -9,6 +10,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.etcd.internal.EtcdSettings;
 import io.concordat.etcd.internal.RunningEndpoint;
 import io.concordat.etcd.internal.calls.AppliedViews;
+import io.concordat.etcd.internal.snapshot.SnapshotReader;
 import io.concordat.etcd.internal.state.EtcdStore;
 import java.util.Optional;
 
@@ -28,6 +30,11 @@ public final class EtcdProvider implements ServiceProvider {
     public StateMachine create(Limits limits, Settings settings) {
         EtcdSettings.checkAgreed(settings);
         return create(limits);
+    }
+
+    @Override
+    public Optional<DumpReader> dumpReader() {
+        return Optional.of(new SnapshotReader());
     }
 
     @Override

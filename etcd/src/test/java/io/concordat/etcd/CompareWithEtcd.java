@@ -3,14 +3,13 @@ package io.concordat.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.concordat.etcd.RawClient.Exchange;
-import io.concordat.etcd.internal.state.EtcdError;
-import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.Requests;
 import io.concordat.etcd.internal.wire.Kv.CompactionRequest;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeResponse;
 import io.concordat.etcd.internal.wire.Kv.Done;
 import io.concordat.etcd.internal.wire.Kv.Empty;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;
+import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import io.concordat.etcd.internal.wire.Kv.PutResponse;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
 import io.concordat.etcd.internal.wire.Kv.RangeResponse;
@@ -47,13 +46,14 @@ import java.util.stream.Stream;
  * {@code acceptance/etcd-same-answers.sh}: {@code ETCD_PORT CONCORDAT_PORT SEED REQUESTS}.
  *
  * <p>Left out are ids, the seconds that a lease has left, and the differences that docs/use/etcd.md lists: the order
- * of keys with equal sort values, a limit with a sort target but no order, and keys that a transaction writes twice.
+ * of keys with equal sort values, a limit with a sort target but no order, and what ends etcd.
  */
 final class CompareWithEtcd {
     private static final int ROUND = 100;
 
     private final RawClient etcd;
     private final RawClient ours;
+    private final CompareGatewayWithEtcd gateway;
     private final Random random;
     private final Exchange<WatchResponse> etcdWatch;
     private final Exchange<WatchResponse> ourWatch;
@@ -68,7 +68,8 @@ final class CompareWithEtcd {
     private int events;
     private int differences;
 
-    private CompareWithEtcd(RawClient etcd, RawClient ours, long seed) {
+    private CompareWithEtcd(RawClient etcd, RawClient ours, CompareGatewayWithEtcd gateway, long seed) {
+        this.gateway = gateway;
         this.etcd = etcd;
         this.ours = ours;
         this.random = new Random(seed);
@@ -79,7 +80,10 @@ final class CompareWithEtcd {
     public static void main(String[] args) {
         try (RawClient etcd = new RawClient(Integer.parseInt(args[0]));
                 RawClient ours = new RawClient(Integer.parseInt(args[1]))) {
-            CompareWithEtcd run = new CompareWithEtcd(etcd, ours, Long.parseLong(args[2]));
+            long seed = Long.parseLong(args[2]);
+            CompareGatewayWithEtcd gateway =
+                    new CompareGatewayWithEtcd(Integer.parseInt(args[0]), Integer.parseInt(args[1]), new Random(seed));
+            CompareWithEtcd run = new CompareWithEtcd(etcd, ours, gateway, seed);
             while (run.requests < Integer.parseInt(args[3]) && run.differences == 0) {
                 run.round();
             }
@@ -97,6 +101,8 @@ final class CompareWithEtcd {
     private void round() {
         IntStream.range(0, 3).forEach(i -> createWatcher());
         IntStream.range(0, ROUND).forEach(i -> request());
+        IntStream.range(0, ROUND / 4).forEach(i -> throughGateway());
+        large();
         compareEvents();
         while (watchers.size() > 8) {
             WatchCancelRequest.Builder cancel = WatchCancelRequest.newBuilder().setWatchId(watchers.removeFirst());
@@ -110,6 +116,46 @@ final class CompareWithEtcd {
                         done -> done)
                 != null) {
             compacted = target;
+        }
+    }
+
+    /** Ranges are not sorted here, because the order of ties differs. Damage cannot make a transaction end etcd. */
+    private void throughGateway() {
+        RandomRequests draw = draw();
+        TxnRequest txn = draw.txn(0).toBuilder().clearSuccess().clearFailure().build();
+        CompareGatewayWithEtcd.Outcome outcome =
+                switch (random.nextInt(4)) {
+                    case 0 -> gateway.send("kv/put", draw.put());
+                    case 1 -> gateway.send("kv/deleterange", draw.delete());
+                    case 2 ->
+                        gateway.send(
+                                "kv/range",
+                                draw.range().toBuilder().clearSortTarget().build());
+                    default -> gateway.send("kv/txn", txn);
+                };
+        same(outcome.request(), outcome.theirs(), outcome.own());
+        requests++;
+        errors += outcome.own().startsWith("200") ? 0 : 1;
+    }
+
+    /** Below the limit of a write, between it and that of gRPC, and beyond both. */
+    private void large() {
+        int size =
+                List.of(1_000_000, 1_570_000, 1_600_000, 2_000_000, 2_200_000).get(random.nextInt(5));
+        ByteString bytes = ByteString.copyFrom(new byte[size]);
+        if (random.nextBoolean()) {
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(Texts.bytes("a"))
+                    .setValue(bytes)
+                    .setLease(99)
+                    .build();
+            compare("KV/Put", put, PutResponse.getDefaultInstance(), same -> same);
+        } else {
+            compare(
+                    "KV/Range",
+                    RangeRequest.newBuilder().setKey(bytes).build(),
+                    RangeResponse.getDefaultInstance(),
+                    same -> same);
         }
     }
 
@@ -172,20 +218,15 @@ final class CompareWithEtcd {
         return listed;
     }
 
-    /** etcd overlooks some duplicates with a nested delete, or one that has no end. */
+    /** etcd ends when a put keeps the value or the lease of a key that its transaction has deleted. */
     private boolean isListed(TxnRequest txn) {
-        try {
-            Requests.check(txn);
-            return false;
-        } catch (EtcdException e) {
-            boolean nestedDelete = Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                    .anyMatch(op -> Requests.any(op.getRequestTxn(), RequestOp::hasRequestDeleteRange));
-            boolean endless = Requests.any(
-                    txn, op -> op.getRequestDeleteRange().getRangeEnd().equals(Texts.bytes("\0")));
-            boolean listed = e.code() == EtcdError.DUPLICATE_KEY.code() && (nestedDelete || endless);
-            leftOut += listed ? 1 : 0;
-            return listed;
-        }
+        boolean listed = Requests.any(txn, RequestOp::hasRequestDeleteRange)
+                && Requests.any(
+                        txn,
+                        op -> op.getRequestPut().getIgnoreValue()
+                                || op.getRequestPut().getIgnoreLease());
+        leftOut += listed ? 1 : 0;
+        return listed;
     }
 
     private static RangeResponse withoutTies(RangeRequest request, RangeResponse response) {
@@ -227,7 +268,13 @@ final class CompareWithEtcd {
         Exchange<R> theirs = etcd.call(method, request, empty);
         Exchange<R> own = ours.call(method, request, empty);
         Object answer = own.take();
-        same(method + " " + Texts.of(request), text.apply(theirs.take()), text.apply(answer));
+        same(
+                method + " "
+                        + (request.getSerializedSize() > 10_000
+                                ? request.getSerializedSize() + " bytes"
+                                : Texts.of(request)),
+                text.apply(theirs.take()),
+                text.apply(answer));
         requests++;
         if (answer instanceof Message response) {
             ResponseHeader header = (ResponseHeader)

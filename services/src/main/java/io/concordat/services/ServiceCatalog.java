@@ -1,5 +1,6 @@
 package io.concordat.services;
 
+import io.concordat.api.DumpReader;
 import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
 import io.concordat.api.StateMachine;
@@ -137,6 +138,14 @@ public final class ServiceCatalog {
                     "no service \"" + name + "\" on the class path; there are " + providers.keySet());
         }
         return provider;
+    }
+
+    /** As {@link ServiceProvider#dumpReader}, by the names of the services that have one. */
+    public SortedMap<String, DumpReader> dumpReaders() {
+        SortedMap<String, DumpReader> readers = new TreeMap<>();
+        providers.forEach((name, provider) ->
+                ask(provider, "dumpReader", provider::dumpReader).ifPresent(reader -> readers.put(name, reader)));
+        return readers;
     }
 
     /** As {@link ServiceProvider#front}; empty for an unknown name. */

@@ -3,6 +3,10 @@ package io.concordat.cli.command;
 import io.concordat.cli.Output;
 import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.files.ClusterFile;
+import io.concordat.files.ConfigRefused;
+import io.concordat.node.ClusterImport;
+import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.Json;
 import io.concordat.node.RestoredCluster;
@@ -34,11 +38,14 @@ import picocli.CommandLine.Parameters;
                     + " nothing was written."
         })
 public final class RestoreCommand extends ResultCommand {
+    private static final int USUAL_PORT = 7400;
+
     @Parameters(
             index = "0",
             paramLabel = "FILE",
             converter = PathArguments.Source.class,
-            description = "What `concordat backup` has written; - for stdin.")
+            description = "What `concordat backup` has written; - for stdin. Or a file of `etcdctl snapshot save`,"
+                    + " for which the defaults are those of init.")
     private Path file = Path.of("");
 
     @Parameters(index = "1", paramLabel = "DIR", description = "A new or empty directory.")
@@ -74,6 +81,24 @@ public final class RestoreCommand extends ResultCommand {
 
     @Override
     public Integer call() throws IOException {
+        Warnings warnings = new Warnings();
+        return report(ClusterImport.accepts(file) ? imported(warnings) : restored(warnings), warnings);
+    }
+
+    private RestoredCluster imported(Warnings warnings) throws IOException {
+        if (secret.file().isPresent()) {
+            throw ConfigRefused.usage(file + " is no backup of a cluster with a secret", "no secret");
+        }
+        String chosen =
+                ClusterFile.protocolName(protocol != null ? protocol : settings.getOrDefault("protocol", "raft"));
+        int count = nodes != null ? nodes : hosts.size() > 1 ? hosts.size() : GroupSize.smallest(chosen);
+        List<String> where = hosts.isEmpty() ? List.of("127.0.0.1") : hosts;
+        ClusterInit layout = new ClusterInit(
+                directory, chosen, count, where, basePort != null ? basePort : USUAL_PORT, settings, false);
+        return ClusterImport.from(file, layout, floor.least, warnings);
+    }
+
+    private RestoredCluster restored(Warnings warnings) throws IOException {
         ClusterRestore restore = ClusterRestore.from(file).hosts(hosts);
         if (protocol != null) {
             restore.set("protocol", protocol);
@@ -86,9 +111,11 @@ public final class RestoreCommand extends ResultCommand {
         }
         settings.forEach(restore::set);
         secret.file().ifPresent(restore::secret);
-        Warnings warnings = new Warnings();
         restore.floor(floor.least).onWarning(warnings);
-        RestoredCluster made = restore.into(directory);
+        return restore.into(directory);
+    }
+
+    private int report(RestoredCluster made, Warnings warnings) throws IOException {
         String advice = GroupSize.advice(made.protocol(), made.nodes().size());
         if (!advice.isEmpty()) {
             Output.say("note: " + advice + ".");

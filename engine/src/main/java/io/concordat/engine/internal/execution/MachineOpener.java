@@ -10,7 +10,7 @@ import io.concordat.engine.internal.state.MerkleState;
  * open a machine at the same point of the log. They are dropped where one replica does so alone.
  */
 final class MachineOpener {
-    private static final Bytes SCOPE = Bytes.wrap(new byte[] {1});
+    static final Bytes SCOPE = Bytes.wrap(new byte[] {1});
     private static final int ATTEMPTS = 3;
     private static final int SPARE_WRITES = 1_000;
 

@@ -17,6 +17,8 @@ public final class Budget {
         /** Open streams and their watchers. */
         STREAMS(9, 14),
         LARGE_CALLS(11, 14),
+        /** Headers that are incomplete. They must not cost other connections their half-received frames. */
+        HEADERS(2, 14),
         /** Makes sending faster. Each call can also send without it. */
         SEND_BUFFERS(2, 14);
 

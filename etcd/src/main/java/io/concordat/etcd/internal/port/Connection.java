@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
 /** The handler next to the socket. It pays for the connection's buffers. Confined to its loop. */
 final class Connection extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    /** A client that does nothing for so long loses its memory to others who need it. */
+    static final long STALLED_NANOS = 5_000_000_000L;
+
     private static final int PLAIN_BYTES = 4 << 10;
     private static final int TLS_BYTES = 16 << 10;
 
@@ -19,6 +22,8 @@ final class Connection extends ChannelDuplexHandler {
     final Resources resources;
     private final Budget.Account account;
     private long buffered;
+    private long inHeaders;
+    private long lastRead = System.nanoTime();
     private boolean paused;
     private boolean flushScheduled;
     private long lastSent = System.nanoTime();
@@ -39,14 +44,28 @@ final class Connection extends ChannelDuplexHandler {
         return new Connection(channel, resources, account);
     }
 
-    /** The protocol now holds {@code bytes} that belong to no call, such as half a frame. Without room it is cut. */
-    void buffers(long bytes) {
-        if (bytes < buffered) {
-            account.give(Use.CONNECTIONS, buffered - bytes);
-        } else if (bytes > buffered && !account.take(Use.CONNECTIONS, bytes - buffered)) {
+    /** What the protocol now holds that belongs to no call, such as half a frame. Without room it is cut. */
+    void buffers(long bytes, long headerBytes) {
+        if (!adjust(Use.CONNECTIONS, bytes - buffered) || !adjust(Use.HEADERS, headerBytes - inHeaders)) {
             cut();
         }
         buffered = bytes;
+        inHeaders = headerBytes;
+        lastRead = System.nanoTime();
+    }
+
+    private boolean adjust(Use use, long change) {
+        if (change < 0) {
+            account.give(use, -change);
+        }
+        return change <= 0 || account.take(use, change);
+    }
+
+    /** The budget has just refused something. */
+    void evictIfStalled(long now) {
+        if (buffered + inHeaders > 0 && Math.min(now - lastRead, now - lastSent) >= STALLED_NANOS) {
+            cut();
+        }
     }
 
     void pause(boolean pause) {

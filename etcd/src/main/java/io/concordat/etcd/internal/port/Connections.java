@@ -25,6 +25,9 @@ final class Connections {
                 if (connection.channel.pipeline().last() instanceof Protocol protocol) {
                     long now = System.nanoTime();
                     protocol.forEachCall(call -> call.evictIfLate(now, written, tight));
+                    if (tight) {
+                        connection.evictIfStalled(now);
+                    }
                 }
             });
         }

@@ -32,7 +32,6 @@ abstract class Exchange implements Responder {
     /** The objects of a call, one queued response, and a small slice. */
     private static final int CALL_BYTES = 4 << 10;
 
-    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** Longer than the node waits for a leader and then for a write. */
     private static final long ABANDONED_SECONDS = 10;
@@ -348,11 +347,11 @@ abstract class Exchange implements Responder {
         long idle = lastProgress == Long.MAX_VALUE ? 0 : now - lastProgress;
         if (outbox.expiry() < written) {
             connection.cut();
-        } else if (!tight || idle < STALLED_NANOS) {
+        } else if (!tight || idle < Connection.STALLED_NANOS) {
             return;
         } else if (sending) {
             // On a slow link a call may wait long for its turn.
-            boolean stalled = now - connection.lastSent() >= STALLED_NANOS || idle >= OVERDUE_NANOS;
+            boolean stalled = now - connection.lastSent() >= Connection.STALLED_NANOS || idle >= OVERDUE_NANOS;
             if (stalled && (!call.streams() || !inbox.isEmpty() || account.held(Use.SEND_BUFFERS) > 0)) {
                 connection.cut();
             }

@@ -94,7 +94,7 @@ final class GrpcProtocol extends Http2ConnectionHandler implements Protocol {
         long halfFrame = actualReadableBytes() == 0 ? 0 : internalBuffer().capacity();
         long halfHeaders = swallowed < SMALL_BYTES ? 0 : 2 * Math.min(swallowed, MAX_HEADER_BYTES);
         connection.pause(!context.channel().isWritable());
-        connection.buffers(halfFrame + halfHeaders + context.channel().bytesBeforeWritable());
+        connection.buffers(halfFrame + context.channel().bytesBeforeWritable(), halfHeaders);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.answer.JsonForm;
 import io.concordat.etcd.internal.answer.Piece;
 import io.concordat.etcd.internal.exchange.Call;
+import io.concordat.etcd.internal.exchange.JsonRequests;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;

@@ -11,8 +11,7 @@ import java.util.List;
 
 /** Decodes one request of HTTP/1.1 at a time, and pays for the bytes that wait. Confined to the loop. */
 final class RequestDecoder extends HttpRequestDecoder {
-    /** As in etcd. */
-    private static final int MAX_HEAD_BYTES = 1 << 20;
+    private static final int MAX_HEAD_BYTES = 256 << 10;
     /** A header of a few bytes takes three objects. */
     private static final int HEAP_PER_HEADER_BYTE = 24;
     /** The decoder's line buffer grows by doubling, and never shrinks. */
@@ -62,9 +61,14 @@ final class RequestDecoder extends HttpRequestDecoder {
         int waiting = actualReadableBytes();
         longestHead = Math.max(longestHead, held ? 0 : waiting);
         connection.pause(held && waiting > MAX_WAITING_BYTES);
-        connection.buffers((waiting == 0 ? 0 : internalBuffer().capacity())
-                + HEAP_PER_HEADER_BYTE * headBytes
-                + HEAP_PER_LINE_BYTE * Math.max(0, longestHead - FREE_LINE_BYTES));
+        long heads = HEAP_PER_HEADER_BYTE * headBytes + HEAP_PER_LINE_BYTE * Math.max(0, longestHead - FREE_LINE_BYTES);
+        long rest = waiting == 0 ? 0 : internalBuffer().capacity();
+        // Usual headers that arrive in two packets must pass also while others hold all room for long ones.
+        if (longestHead <= FREE_LINE_BYTES) {
+            connection.buffers(rest + heads, 0);
+        } else {
+            connection.buffers(0, rest + heads);
+        }
     }
 
     /** The last request is answered. */

@@ -1,4 +1,4 @@
-package io.concordat.etcd.internal.port;
+package io.concordat.etcd.internal.exchange;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * unknown names of enums, and it builds a tree of the whole body. The result is the binary encoding, whose cost in the
  * heap is known before it is parsed.
  */
-final class JsonRequests {
+public final class JsonRequests {
     /** Of fields that are read. Protobuf parses no deeper. */
     private static final int MAX_DEPTH = 100;
 
@@ -53,7 +53,7 @@ final class JsonRequests {
      * Passes on the requests of a body while {@code wantsNext} says so. An empty body is one empty request. As in etcd,
      * only the first one is refused if it is wrong; a later wrong one is the end.
      */
-    static void read(byte[] body, int length, Descriptor type, Predicate<ByteString> wantsNext) {
+    public static void read(byte[] body, int length, Descriptor type, Predicate<ByteString> wantsNext) {
         try (JsonParser tokens = SYNTAX.createParser(
                 new InputStreamReader(new ByteArrayInputStream(body, 0, length), StandardCharsets.UTF_8))) {
             JsonRequests reader = new JsonRequests(tokens);
