@@ -363,6 +363,11 @@ public final class ObservedMachine implements StateMachine {
         }
 
         @Override
+        public void waiveStateLimits() {
+            outer.waiveStateLimits();
+        }
+
+        @Override
         public boolean maySpeakFor(Bytes other) {
             return outer.maySpeakFor(other);
         }
