@@ -86,7 +86,7 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, NUMBER, "raft.max-clock-drift", "10000", "0 to 500000")
                     .means("How far the rate of any node's clock may be from the true one, in parts per million."),
             ConfigKey.of(CLUSTER, DURATION, "pbft.request-timeout", "2s", "100ms to 60s")
-                    .means("How long a request may wait before its primary is suspected; doubled per failed view."),
+                    .means("How long a request may wait before its primary is suspected; grows while views fail."),
             ConfigKey.of(CLUSTER, NUMBER, "pbft.checkpoint-interval", "64", "8 to 1024")
                     .means("Slots between two checkpoints; twice as many are under agreement at once, at most."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.every-bytes", "64MiB", "1 to 64GiB")
