@@ -1,4 +1,4 @@
-/** The parts of a handover that need no running replica: messages, catching up, and what a node provides. */
+/** The parts of a handover that need no running replica: messages, learners, catching up, and what a node provides. */
 @NullMarked
 package io.concordat.engine.internal.epoch;
 

@@ -1,4 +1,4 @@
-/** Parts of restoring a cluster that the command line uses too. */
+/** How a new cluster continues the state of a backup or of a surviving member. */
 @NullMarked
 package io.concordat.node.internal.restore;
 

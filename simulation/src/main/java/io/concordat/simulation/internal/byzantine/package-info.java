@@ -1,5 +1,5 @@
 /**
- * Byzantine replicas: the behaviours of the catalogue B1 to B27, each as a decorator of a correct replica. Simulations
+ * Byzantine replicas: the behaviours of the catalogue, each as a decorator of a correct replica. Simulations
  * and real node processes use the same classes. A correct node never runs any of them.
  */
 @NullMarked
