@@ -6,6 +6,7 @@ import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,16 +30,18 @@ class ChangeSeedsTest {
 
     @Test
     void aPbftClusterChangesBesideTheGeneralAdversary() {
-        SimulationReport report = Simulation.of(new PbftFactory())
+        Simulation simulation = Simulation.of(new PbftFactory())
                 .nodes(4)
                 .byzantine(1, "any-field")
                 .hostileClient(true)
                 .faults("changes,crash")
-                .time(Duration.ofSeconds(2))
-                .seeds(1, Seeds.last(2, 40))
-                .run();
+                .time(Duration.ofSeconds(2));
 
-        report.orThrow();
+        SimulationReport report =
+                Seeds.until(simulation, Seeds.last(2, 40), 40, soFar -> Stream.of("Ended.", "Epochs.update.")
+                        .allMatch(kind -> soFar.byzantine().changedFields().keySet().stream()
+                                .anyMatch(path -> path.startsWith(kind))));
+
         assertThat(report.byzantine().changedFields().keySet())
                 .anyMatch(path -> path.startsWith("Ended."))
                 .anyMatch(path -> path.startsWith("Epochs.update."));

@@ -75,6 +75,7 @@ final class NodeMeters {
 
     private static final List<String> CONDITIONS = List.of(
             Condition.NO_QUORUM,
+            Condition.MISSING_LINK,
             Condition.BEHIND,
             Condition.RECOVERY,
             Condition.JOINING,

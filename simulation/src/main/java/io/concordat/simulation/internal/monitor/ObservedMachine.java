@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.monitor;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.DurableStore;
 import io.concordat.api.Expiry;
@@ -189,6 +190,21 @@ public final class ObservedMachine implements StateMachine {
     @Override
     public boolean onlyAdds(Bytes command) {
         return machine.onlyAdds(PaddedCommands.command(command));
+    }
+
+    @Override
+    public Access accessOfCommand(Bytes command) {
+        return forMachine(command) ? machine.accessOfCommand(PaddedCommands.command(command)) : Access.WRITE_ALL;
+    }
+
+    @Override
+    public Access accessOfQuery(Bytes query) {
+        return machine.accessOfQuery(query);
+    }
+
+    @Override
+    public Access accessOfEvent(Bytes event) {
+        return machine.accessOfEvent(event);
     }
 
     /** The engine asks only when it undoes the command. */

@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
@@ -76,6 +77,8 @@ class ObservedMachineTest {
                 1,
                 boolean.class,
                 true,
+                Access.class,
+                Access.READ_ALL,
                 Query.class,
                 new Query(REQUEST, 1, 1));
         return type.isInterface() ? recording(type) : values.get(type);
