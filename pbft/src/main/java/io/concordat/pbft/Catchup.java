@@ -339,6 +339,18 @@ final class Catchup {
         }
     }
 
+    /**
+     * Asks the other replicas for their offers at once. Asked in turn, they may have newer snapshots by then, and f+1
+     * equal offers would replace the transfer that has begun with the offer of {@code offerer}.
+     */
+    void askAllBut(int offerer) {
+        for (int node : core.quorums.members()) {
+            if (node != core.self && node != offerer) {
+                core.out.send(node, beat(true));
+            }
+        }
+    }
+
     /** Sends the decided slots from {@code from} on. */
     private void serve(int to, Peer peer, long from) {
         if (from <= compaction.boundary()) {

@@ -540,7 +540,11 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(int sender, Offer message) {
+            boolean asked = transfer.unconfirmed();
             transfer.received(sender, message);
+            if (!asked && transfer.unconfirmed()) {
+                catchup.askAllBut(sender);
+            }
         }
 
         @Override

@@ -57,6 +57,11 @@ final class StateTransfer {
         choose();
     }
 
+    /** Whether a snapshot is being fetched that fewer than f+1 replicas have offered. */
+    boolean unconfirmed() {
+        return fetching != null && !confirmed;
+    }
+
     private void ignore(int member, String reason) {
         faulty.add(member);
         offers.remove(member);
