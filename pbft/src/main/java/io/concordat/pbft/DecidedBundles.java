@@ -36,6 +36,11 @@ final class DecidedBundles {
         return decision != null && decision.index() > applied;
     }
 
+    boolean inOrAfterSlot(Bundle bundle, long index) {
+        Decision decision = decisions.get(bundle.digest());
+        return decision != null && decision.index() >= index;
+    }
+
     boolean after(Bundle bundle, long nanos) {
         Decision decision = decisions.get(bundle.digest());
         return decision != null && decision.at() - nanos > 0;

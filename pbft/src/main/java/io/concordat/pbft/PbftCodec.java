@@ -113,7 +113,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
                 require(bundle.payloadIntact(), "payload that matches its digest");
                 verify(c -> c.requireEnrolled(List.of(bundle)));
                 verify(c -> c.check(bundle));
-                yield new Forward(bundle);
+                yield new Forward(bundle, from.index());
             }
             case STATE_REQUEST -> new StateRequest(in.u64());
             case STATE_REPLY -> stateReply(from, in);

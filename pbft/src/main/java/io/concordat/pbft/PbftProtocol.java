@@ -142,7 +142,7 @@ public final class PbftProtocol implements Protocol {
                         changer.fault()));
         int proposer = core.view.active() ? primary : contact.primaryOfOthers();
         if (monitor.takeForward() && proposer != 0 && proposer != core.self) {
-            requests.forward(proposer);
+            requests.forward(proposer, execution.executed());
         }
         String unfit = unfitToLead();
         if (unfit == null) {
@@ -550,7 +550,7 @@ public final class PbftProtocol implements Protocol {
         @Override
         public void on(int sender, Forward message) {
             if (!agreement.underWay(message.bundle())) {
-                forwarded.received(sender, message.bundle());
+                forwarded.received(sender, message.bundle(), message.index());
                 if (catchup.idle(false)) {
                     // The next tick of an idle replica is far away.
                     agreement.proposeForwarded();

@@ -129,7 +129,7 @@ final class PendingRequests {
     }
 
     /** Sends the primary the requests of this round that it has not proposed: their clients may not reach it. */
-    void forward(int primary) {
+    void forward(int primary, long executed) {
         Map<Hash, Bundle> unseen = new LinkedHashMap<>(watched);
         for (Slot slot : core.slots.all()) {
             Statement proposal = slot.decided() == null ? slot.proposalOf(core.view.number()) : null;
@@ -138,6 +138,8 @@ final class PendingRequests {
                 batch.bundles().forEach(bundle -> unseen.remove(bundle.digest()));
             }
         }
-        unseen.values().forEach(bundle -> core.out.send(primary, new Forward(bundle)));
+        // Release 0.3 rejects a FORWARD that names a slot.
+        long next = core.config.complains() ? executed + 1 : 0;
+        unseen.values().forEach(bundle -> core.out.send(primary, new Forward(bundle, next)));
     }
 }

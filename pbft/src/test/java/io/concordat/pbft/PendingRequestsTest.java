@@ -191,6 +191,23 @@ class PendingRequestsTest {
         assertThat(agreed()).isEqualTo(1);
     }
 
+    @Test
+    void aLateForwardIsOrderedAgainOnlyIfItsSenderHadExecutedTheRequest() {
+        group.settle();
+        group.request(1);
+        group.settle();
+        long slot = group.member(1).executed();
+        group.pass(1_000);
+
+        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1), slot)));
+        group.pass(100);
+        assertThat(agreed()).isEqualTo(1);
+
+        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1), slot + 1)));
+        group.pass(100);
+        assertThat(agreed()).isEqualTo(2);
+    }
+
     /** Node 2 leads only in the next view. What it stores until then has a limit. */
     @Test
     void F24_aBackupDoesNotStoreForwardedRequestsWithoutEnd() {
