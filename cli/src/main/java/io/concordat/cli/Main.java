@@ -41,6 +41,7 @@ import io.concordat.node.Json;
 import io.concordat.runtime.internal.NameCache;
 import io.concordat.services.ServiceCatalog;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -132,7 +133,7 @@ public final class Main implements Runnable {
             boolean simulated = args.length > 0 && args[0].equals("sim");
             System.setProperty(QuietLogging.LEVEL, simulated ? "OFF" : "ERROR");
         }
-        NameCache.shorten();
+        NameCache.shortTimes().forEach(Security::setProperty);
         StandardOutput stdout = new StandardOutput();
         Output.useUtf8(stdout);
         Runtime.getRuntime().addShutdownHook(new Thread(Unfinished::removeAll, "remove-unfinished"));

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.Security;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SortedMap;
@@ -41,7 +42,7 @@ public final class NodeMain {
             System.err.println("usage: NodeMain DIR/node-I");
             System.exit(ErrorCode.USAGE.exit());
         }
-        NameCache.shorten();
+        NameCache.shortTimes().forEach(Security::setProperty);
         main(Path.of(args[0]), UnaryOperator.identity());
     }
 

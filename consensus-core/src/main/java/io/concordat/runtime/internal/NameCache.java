@@ -1,6 +1,7 @@
 package io.concordat.runtime.internal;
 
 import java.security.Security;
+import java.util.Map;
 
 /** The JDK's cache of host names. It belongs to the whole JVM, so only Concordat's own processes change it. */
 public final class NameCache {
@@ -10,13 +11,11 @@ public final class NameCache {
     private NameCache() {}
 
     /**
-     * Keeps answers and failures for a second in place of 30 and 10, because a pod has a new address after each
-     * restart. A time that the operator has chosen stays. Call it before the first lookup.
+     * Security properties that keep answers and failures for a second in place of 30 and 10, because a pod has a new
+     * address after each restart. A time that the operator has chosen stays. Set them before the first lookup.
      */
-    public static void shorten() {
-        if (Security.getProperty(ANSWERS) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
-            Security.setProperty(ANSWERS, "1");
-            Security.setProperty(FAILURES, "1");
-        }
+    public static Map<String, String> shortTimes() {
+        boolean chosen = Security.getProperty(ANSWERS) != null || System.getProperty("sun.net.inetaddr.ttl") != null;
+        return chosen ? Map.of() : Map.of(ANSWERS, "1", FAILURES, "1");
     }
 }

@@ -45,7 +45,7 @@ public final class BilledProcess implements ProcessCpu {
 
     @Override
     public Executor newOutbox() {
-        Outbox outbox = new Outbox();
+        OrderedEffects outbox = new OrderedEffects();
         return effect -> outbox.add(running, effect);
     }
 

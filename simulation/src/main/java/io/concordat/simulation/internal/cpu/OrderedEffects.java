@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The effects for one receiver. A cheap task may be paid for before an earlier one, but its effects must not overtake:
  * it has seen what the earlier task did.
  */
-final class Outbox {
+final class OrderedEffects {
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
     private record Held(@Nullable Bill bill, Runnable effect) {}
