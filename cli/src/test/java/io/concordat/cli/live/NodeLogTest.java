@@ -70,7 +70,7 @@ class NodeLogTest {
             cluster.json("counter add x").exits(0);
             cluster.crash(1);
             cluster.json("counter add x --timeout 30s").exits(0);
-            first("group main: this node has left view 0 and asks for another leader: (.* its primary, node 1, .*)");
+            first("group main: this node has left view 0 and asks for another leader: (its primary, node 1, .*)");
             assertThat(first("group main: node (\\d) leads view 1")).isEqualTo("2");
         }
     }
