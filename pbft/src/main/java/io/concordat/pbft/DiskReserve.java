@@ -6,6 +6,7 @@ import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.Offer;
 import io.concordat.pbft.PbftMessage.PrePrepare;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Message;
 
 /**
@@ -56,7 +57,8 @@ final class DiskReserve {
     }
 
     boolean admits(Message message) {
-        if (message instanceof Forward forward) {
+        Message plain = message instanceof NumberedForward numbered ? numbered.forward() : message;
+        if (plain instanceof Forward forward) {
             return admits(forward.bundle());
         }
         boolean batch = message instanceof PrePrepare || message instanceof Decided || message instanceof Body;

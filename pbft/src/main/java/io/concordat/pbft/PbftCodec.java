@@ -30,6 +30,7 @@ import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.pbft.internal.Complaints;
 import io.concordat.pbft.internal.Complaints.Complaint;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.ProtocolFactory.SignatureContext;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
@@ -59,6 +60,9 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         ByteReader in = new ByteReader(from.body());
         Message message = from.kind() == Complaints.KIND ? complaints(from, in) : decode(from, in);
         in.end();
+        if (message instanceof Forward forward && from.index() > 0) {
+            message = new NumberedForward(forward, from.index());
+        }
         require(
                 message.term() == from.term() && message.index() == from.index(),
                 "an envelope that names what it holds");
@@ -113,7 +117,7 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
                 require(bundle.payloadIntact(), "payload that matches its digest");
                 verify(c -> c.requireEnrolled(List.of(bundle)));
                 verify(c -> c.check(bundle));
-                yield new Forward(bundle, from.index());
+                yield new Forward(bundle);
             }
             case STATE_REQUEST -> new StateRequest(in.u64());
             case STATE_REPLY -> stateReply(from, in);

@@ -439,16 +439,8 @@ public sealed interface PbftMessage extends Message {
         }
     }
 
-    /**
-     * A client's bundle that waits at a backup: the primary may have missed it.
-     *
-     * @param index the first slot that the sender has not executed; 0 if it does not say, as below revision 4
-     */
-    record Forward(Bundle bundle, long index) implements PbftMessage {
-        public Forward(Bundle bundle) {
-            this(bundle, 0);
-        }
-
+    /** A client's bundle that waits at a backup: the primary may have missed it. */
+    record Forward(Bundle bundle) implements PbftMessage {
         @Override
         public List<Bytes> payload() {
             return List.of(bundle.encoded());

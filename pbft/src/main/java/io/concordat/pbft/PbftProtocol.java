@@ -1,5 +1,6 @@
 package io.concordat.pbft;
 
+import io.concordat.batch.Bundle;
 import io.concordat.error.ErrorCode;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Body;
@@ -19,6 +20,7 @@ import io.concordat.pbft.PrimaryMonitor.Awaited;
 import io.concordat.pbft.PrimaryMonitor.Observation;
 import io.concordat.pbft.PrimaryMonitor.Standing;
 import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -357,6 +359,8 @@ public final class PbftProtocol implements Protocol {
             contact.heard(event.sender());
             if (event.message() instanceof PbftMessage message) {
                 message.accept(event.sender(), fromPeers);
+            } else if (event.message() instanceof NumberedForward numbered) {
+                onForward(event.sender(), numbered.forward().bundle(), numbered.index());
             } else if (event.message() instanceof Complaints complaints) {
                 changer.received(event.sender(), complaints);
             }
@@ -549,13 +553,7 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(int sender, Forward message) {
-            if (!agreement.underWay(message.bundle())) {
-                forwarded.received(sender, message.bundle(), message.index());
-                if (catchup.idle(false)) {
-                    // The next tick of an idle replica is far away.
-                    agreement.proposeForwarded();
-                }
-            }
+            onForward(sender, message.bundle(), 0);
         }
 
         @Override
@@ -566,6 +564,16 @@ public final class PbftProtocol implements Protocol {
         @Override
         public void on(int sender, StateReply message) {
             recovery.received(sender, message);
+        }
+    }
+
+    private void onForward(int sender, Bundle bundle, long next) {
+        if (!agreement.underWay(bundle)) {
+            forwarded.received(sender, bundle, next);
+            if (catchup.idle(false)) {
+                // The next tick of an idle replica is far away.
+                agreement.proposeForwarded();
+            }
         }
     }
 }

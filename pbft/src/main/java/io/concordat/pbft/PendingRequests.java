@@ -7,6 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.SlotWindow.Slot;
+import io.concordat.pbft.internal.NumberedForward;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -138,8 +139,11 @@ final class PendingRequests {
                 batch.bundles().forEach(bundle -> unseen.remove(bundle.digest()));
             }
         }
-        // Release 0.3 rejects a FORWARD that names a slot.
-        long next = core.config.complains() ? executed + 1 : 0;
-        unseen.values().forEach(bundle -> core.out.send(primary, new Forward(bundle, next)));
+        for (Bundle bundle : unseen.values()) {
+            // Release 0.3 rejects a FORWARD that names a slot.
+            boolean numbered = core.config.complains() && bundle.encoded().length() >= NumberedForward.LEAST_BYTES;
+            Forward forward = new Forward(bundle);
+            core.out.send(primary, numbered ? new NumberedForward(forward, executed + 1) : forward);
+        }
     }
 }

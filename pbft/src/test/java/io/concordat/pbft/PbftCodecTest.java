@@ -70,7 +70,7 @@ class PbftCodecTest {
                 new Decided(TestSignatures.committed(2, 7, BATCH.digest(CONTEXT), FOUR), BATCH, true),
                 new Stable(stable),
                 new Offer(stable, new SnapshotId(64, 0, stable.chain(), stable.root(), A, 100, 1)),
-                new Forward(TestMember.request(5), 7),
+                new Forward(TestMember.request(5)),
                 new StateRequest(99),
                 new StateReply(1, 2, 99, null, List.of(change.statement())),
                 new StateReply(0, 70, 99, stable, List.of()));

@@ -14,6 +14,7 @@ import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Event;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -199,11 +200,11 @@ class PendingRequestsTest {
         long slot = group.member(1).executed();
         group.pass(1_000);
 
-        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1), slot)));
+        group.member(1).step(new Event.Received(2, new NumberedForward(new Forward(TestMember.request(1)), slot)));
         group.pass(100);
         assertThat(agreed()).isEqualTo(1);
 
-        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1), slot + 1)));
+        group.member(1).step(new Event.Received(2, new NumberedForward(new Forward(TestMember.request(1)), slot + 1)));
         group.pass(100);
         assertThat(agreed()).isEqualTo(2);
     }
