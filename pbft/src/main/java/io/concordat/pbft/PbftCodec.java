@@ -59,10 +59,10 @@ record PbftCodec(@Nullable SignatureChecks checks) implements Message.Codec {
         require(from.body().length() <= MAX_BODY, "a body of at most " + MAX_BODY + " bytes");
         ByteReader in = new ByteReader(from.body());
         Message message = from.kind() == Complaints.KIND ? complaints(from, in) : decode(from, in);
-        in.end();
         if (message instanceof Forward forward && from.index() > 0) {
             message = new NumberedForward(forward, from.index());
         }
+        in.end();
         require(
                 message.term() == from.term() && message.index() == from.index(),
                 "an envelope that names what it holds");
