@@ -14,6 +14,7 @@ import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.pbft.PbftMessage;
 import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.transport.ProofFrames;
 import io.concordat.transport.ProofFrames.Question;
 import io.concordat.transport.Transport.PeerHello;
@@ -47,6 +48,7 @@ class TrustPageTest {
         List.of(
                         PbftMessage.class,
                         Complaints.class,
+                        NumberedForward.class,
                         SnapshotMessage.class,
                         EpochMessage.class,
                         PeerHello.class,
