@@ -9,6 +9,7 @@ import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.MemberProgress;
 import java.util.List;
@@ -63,12 +64,15 @@ class RetransmissionTest {
         group.lose(flight -> flight.message() instanceof Vote);
         request();
         group.pass(1_500);
-        assertThat(group.sent).noneMatch(flight -> flight.message() instanceof Forward);
+        assertThat(group.sent)
+                .noneMatch(
+                        flight -> flight.message() instanceof Forward || flight.message() instanceof NumberedForward);
     }
 
     @Test
     void aPrimaryThatIgnoresALargeRequestIsReplaced() {
-        group.lose(flight -> flight.to() == 1 && flight.message() instanceof Forward);
+        group.lose(flight -> flight.to() == 1
+                && (flight.message() instanceof Forward || flight.message() instanceof NumberedForward));
         for (int node = 2; node <= 4; node++) {
             group.member(node).step(new Event.BundlePending(bundle));
         }
@@ -82,7 +86,9 @@ class RetransmissionTest {
         request();
         request();
         group.pass(3_000);
-        assertThat(group.sent).noneMatch(flight -> flight.message() instanceof Forward);
+        assertThat(group.sent)
+                .noneMatch(
+                        flight -> flight.message() instanceof Forward || flight.message() instanceof NumberedForward);
         assertThat(group.member(1).applied.stream().flatMap(batch -> batch.bundles().stream()))
                 .hasSize(1);
     }
