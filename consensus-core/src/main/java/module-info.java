@@ -57,6 +57,7 @@ module io.concordat.core {
             io.concordat.node,
             io.concordat.remote,
             io.concordat.services,
+            io.concordat.simulation,
             io.concordat.storage;
 
     // Protobuf reads the fields of generated classes by reflection.

@@ -2,6 +2,7 @@ package io.concordat.engine;
 
 import io.concordat.api.Changes;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,14 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the latest changes of one group in memory and hands them to listeners. Executing commands never waits for a
  * listener: one that falls behind the kept changes gets a gap. Thread-safe.
  */
 public final class ChangeFeed {
-    private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
+    private static final Logger LOG = Logs.of(ChangeFeed.class);
     /** Short, so that no thread outlives a closed node. */
     private static final long IDLE_MILLIS = 100;
 

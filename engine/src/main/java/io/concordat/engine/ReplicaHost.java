@@ -21,6 +21,7 @@ import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.Watermark.PeerIncarnation;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -42,14 +43,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a replica of each group that a node hosts: opens the logs, starts the replicas, and hands them the frames of
  * peers and clients. Production and simulator use the same class. Thread-safe.
  */
 public final class ReplicaHost implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
+    private static final Logger LOG = Logs.of(ReplicaHost.class);
     private static final Duration REPLICAS_STOP = Duration.ofSeconds(10);
     private static final Duration DISK_CLOSES = Duration.ofSeconds(60);
 

@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import io.concordat.api.StateMachine;
 import io.concordat.config.Settings;
 import io.concordat.protocol.ProtocolFactory;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import io.concordat.simulation.internal.Shrinker;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
@@ -224,6 +225,7 @@ public final class Simulation {
         return changed(p -> p.sync = synced);
     }
 
+    /** Reports every event. Only a traced simulation lets its nodes and clients write to the log. */
     public Simulation trace(Trace other) {
         return changed(p -> p.trace = other);
     }
@@ -337,6 +339,8 @@ public final class Simulation {
 
     /** With other clients, for tests of the invariants. */
     SimulationResult run(long seed, Supplier<ClientBehaviour> behaviours) {
-        return new SimulationRun(SeededMix.of(SeededCpu.of(plan, seed), seed), seed, behaviours).run();
+        Supplier<SimulationResult> run =
+                () -> new SimulationRun(SeededMix.of(SeededCpu.of(plan, seed), seed), seed, behaviours).run();
+        return plan.trace.on() ? run.get() : Logs.muted(run);
     }
 }

@@ -1,11 +1,11 @@
 package io.concordat.client.internal;
 
+import io.concordat.runtime.internal.Logs;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls listeners of users. */
 public final class UserCode {
-    private static final Logger LOG = LoggerFactory.getLogger(UserCode.class);
+    private static final Logger LOG = Logs.of(UserCode.class);
 
     private UserCode() {}
 

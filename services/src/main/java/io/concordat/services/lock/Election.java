@@ -2,6 +2,7 @@ package io.concordat.services.lock;
 
 import io.concordat.client.internal.Futures;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses one of several processes, for work that must run once: a scheduler, the owner of a shard.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * notice the loss late, so pass {@link HeldLock#fence()} to the resources that the task changes.
  */
 public final class Election implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+    private static final Logger LOG = Logs.of(Election.class);
     private static final long MIN_PAUSE_MILLIS = 100;
     private static final long MAX_PAUSE_MILLIS = 5_000;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);

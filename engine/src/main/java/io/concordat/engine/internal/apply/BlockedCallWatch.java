@@ -4,19 +4,19 @@ import io.concordat.api.Condition;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineCalls.Call;
+import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports a state machine that holds up its group. A command that does not return is not failed: a timeout would give
  * different results on different replicas. The watch runs on the read loop, which never calls users' code.
  */
 public final class BlockedCallWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(BlockedCallWatch.class);
+    private static final Logger LOG = Logs.of(BlockedCallWatch.class);
     private static final long PERIOD_NANOS = 500_000_000;
     /** Checks are counted instead of time, so that a pause of the whole process is not blamed on the machine. */
     private static final int CHECKS = 6;

@@ -7,6 +7,7 @@ import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.snapshot.Fingerprint;
+import io.concordat.runtime.internal.Logs;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,7 +16,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports that the states of the members differ. It needs no quorum and no new batch: each member sends its newest
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * ones, f peers may claim anything, so it takes f+1 differences.
  */
 public final class DivergenceWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(DivergenceWatch.class);
+    private static final Logger LOG = Logs.of(DivergenceWatch.class);
     private static final int KEPT_BATCHES = 2_048;
     private static final int KEPT_SAMPLES = 128;
     /** The peer that differs may be the first to report; the others get so many rounds to confirm the own state. */

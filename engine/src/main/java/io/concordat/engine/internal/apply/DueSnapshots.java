@@ -18,19 +18,19 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes a snapshot where one is due or requested, unless the previous one is still being written. Confined to the
  * applying loop.
  */
 final class DueSnapshots {
-    private static final Logger LOG = LoggerFactory.getLogger(DueSnapshots.class);
+    private static final Logger LOG = Logs.of(DueSnapshots.class);
     private static final long BASE_AGAIN_NANOS = 1_000_000_000;
 
     private final SnapshotStore store;

@@ -6,12 +6,12 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.epoch.EpochLinks;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.snapshot.Fingerprint;
+import io.concordat.runtime.internal.Logs;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The peers that are known to execute epoch 0 under the rules of this node. Those rules come from files and from the
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * that are still in epoch 0 send each other a {@link Fingerprint} of their rules. Release 0.3 sends none. Thread-safe.
  */
 public final class FirstEpochPeers {
-    private static final Logger LOG = LoggerFactory.getLogger(FirstEpochPeers.class);
+    private static final Logger LOG = Logs.of(FirstEpochPeers.class);
 
     private final NodeParts node;
     private final String group;

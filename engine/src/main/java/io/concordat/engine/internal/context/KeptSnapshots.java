@@ -12,17 +12,17 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the snapshots of a group and removes the old ones, over all epochs. Confined to the group's loop. */
 public final class KeptSnapshots {
-    private static final Logger LOG = LoggerFactory.getLogger(KeptSnapshots.class);
+    private static final Logger LOG = Logs.of(KeptSnapshots.class);
 
     public final SnapshotStore store;
     public final SnapshotServer server;

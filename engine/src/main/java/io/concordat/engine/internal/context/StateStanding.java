@@ -7,11 +7,11 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.SnapshotFolder;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether the state of a group at this node can be trusted, and which of its snapshots. It outlasts epochs, and a file
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * the members find the difference again. Thread-safe.
  */
 public final class StateStanding {
-    private static final Logger LOG = LoggerFactory.getLogger(StateStanding.class);
+    private static final Logger LOG = Logs.of(StateStanding.class);
     private static final String FILE = "standing";
     private static final String NEXT_FILE = "standing.next";
     private static final Bytes TAG = Bytes.utf8("concordat/standing/1\n");

@@ -8,19 +8,19 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the base of the newest epoch: the snapshot of the state before its first entry. If the voters have removed
  * it, fetches a later snapshot. It tries until it has succeeded or is abandoned. Confined to the group's loop.
  */
 public final class BaseFetch {
-    private static final Logger LOG = LoggerFactory.getLogger(BaseFetch.class);
+    private static final Logger LOG = Logs.of(BaseFetch.class);
 
     /** In this time voters with different states find that out, and take their offers back. */
     private static final long SECOND_OFFER_NANOS = 3_000_000_000L;

@@ -10,17 +10,17 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks and executes one bundle: session, owner and numbers. Every replica decides from the same state. A refusal is a
  * result, not an exception, because the bundle is in the log.
  */
 final class BundleExecution {
-    private static final Logger LOG = LoggerFactory.getLogger(BundleExecution.class);
+    private static final Logger LOG = Logs.of(BundleExecution.class);
     private static final int NONCE_LENGTH = 16;
     private static final int ID_LENGTH = 16;
     /** Sessions that one END closes at most: a batch must not take seconds. */

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.runtime.internal.Logs;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -7,14 +8,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Every call into a state machine passes through here, one at a time. What it throws becomes a {@link MachineFailure},
  * and an interrupt flag that it sets is cleared. Other threads can see which call runs, and can cancel it.
  */
 public final class MachineCalls {
-    private static final Logger LOG = LoggerFactory.getLogger(MachineCalls.class);
+    private static final Logger LOG = Logs.of(MachineCalls.class);
     private static final int MAX_PLACES = 1_000;
     private static final int POLLS = 1_000;
     private static final long POLL_NANOS = 1_000_000;

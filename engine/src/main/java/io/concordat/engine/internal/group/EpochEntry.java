@@ -22,6 +22,7 @@ import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.ProtocolStart.TermRun;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,14 +30,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes a group into a later epoch: the old replica leaves, one write moves the log, and a new replica starts. A crash
  * before that write changes nothing. Confined to the group's loop.
  */
 public final class EpochEntry {
-    private static final Logger LOG = LoggerFactory.getLogger(EpochEntry.class);
+    private static final Logger LOG = Logs.of(EpochEntry.class);
 
     private final GroupParts parts;
     private final CurrentReplica current;

@@ -31,6 +31,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientConnection;
@@ -44,7 +45,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs one group at a node, from epoch to epoch. A {@link Replica} lives for one epoch: {@link EpochEnding} ends it,
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * private are for any thread; the rest is confined to the group's loop.
  */
 public final class GroupHost {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
+    private static final Logger LOG = Logs.of(GroupHost.class);
     private static final long BUSY_TICK_NANOS = 100_000_000;
     private static final long IDLE_TICK_NANOS = 500_000_000;
 

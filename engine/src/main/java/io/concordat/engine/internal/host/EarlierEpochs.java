@@ -25,12 +25,12 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProtocolStart.TermRun;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes the entries of earlier epochs from a log, while its group does not run. A handover leaves them there, because
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param history ends with the epoch that the log is in
  */
 record EarlierEpochs(EpochHost epochs, HostSetup host, EpochHistory history, SnapshotStore store) {
-    private static final Logger LOG = LoggerFactory.getLogger(EarlierEpochs.class);
+    private static final Logger LOG = Logs.of(EarlierEpochs.class);
     private static final int READ_BYTES = 1 << 20;
 
     /** Returns the log as it is afterwards. */

@@ -14,6 +14,7 @@ import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
@@ -23,11 +24,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Answers the {@link NodeOperations}. Called on I/O threads; what may take time runs in the pool. */
 public final class NodeAdministration {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeAdministration.class);
+    private static final Logger LOG = Logs.of(NodeAdministration.class);
     private static final int OPEN_REQUESTS = 16;
 
     private final HostedGroups groups;

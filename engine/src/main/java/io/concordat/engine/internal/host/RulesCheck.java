@@ -20,6 +20,7 @@ import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * For epoch 0, whose rules come from files. Entries are executed again only under the rules of their first execution.
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * from the log, so that members that lack them get the state instead.
  */
 final class RulesCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(RulesCheck.class);
+    private static final Logger LOG = Logs.of(RulesCheck.class);
     private static final int READ_BYTES = 1 << 20;
     private static final Set<Bundle.Kind> EXECUTE = Set.of(Bundle.Kind.COMMANDS, Bundle.Kind.OPEN);
     private static final Set<Bundle.Kind> CHANGE_SESSIONS =

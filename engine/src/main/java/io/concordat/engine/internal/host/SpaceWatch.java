@@ -2,18 +2,18 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.engine.disk.Disk;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks periodically whether the disk has only its reserve left, and reports changes. A failing file system may
  * answer slowly, so it is asked in the pool, one request at a time.
  */
 public final class SpaceWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
+    private static final Logger LOG = Logs.of(SpaceWatch.class);
     private static final long PERIOD_NANOS = 250_000_000;
 
     private final Disk disk;

@@ -13,6 +13,7 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns admitted bundles into proposals and follows them until they are executed. Confined to the loop.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * the next one back, only a full batch follows. While a member lags, {@link CatchUpPace} holds back full ones too.
  */
 public final class Batcher {
-    private static final Logger LOG = LoggerFactory.getLogger(Batcher.class);
+    private static final Logger LOG = Logs.of(Batcher.class);
     private static final long LAG_CHECK_NANOS = 100_000_000;
     private static final int UNSYNCED = 2;
     /** Of full batches. More would only delay the bundles that arrive next. */

@@ -24,6 +24,7 @@ import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.MpscQueue;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
@@ -38,7 +39,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One group's messages from and to its peers.
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * the connection's I/O thread, or in the pool under backlog; held ones are signed while the disk is still busy.
  */
 public final class PeerTraffic implements PeerOutput {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerTraffic.class);
+    private static final Logger LOG = Logs.of(PeerTraffic.class);
 
     private final NodeParts node;
     private final HostSetup setup;

@@ -18,6 +18,7 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.MemberProgress;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,14 +28,13 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves executed entries and offers snapshots to learners, and to members that have missed the end of an epoch. It
  * reads on the read loop, and is otherwise confined to the group's loop.
  */
 public final class CatchUpServer {
-    private static final Logger LOG = LoggerFactory.getLogger(CatchUpServer.class);
+    private static final Logger LOG = Logs.of(CatchUpServer.class);
 
     /** The receiver verifies the signatures of a quorum for each. */
     private static final int CERTIFIED_ENTRIES = 32;

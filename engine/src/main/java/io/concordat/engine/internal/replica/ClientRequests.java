@@ -16,19 +16,19 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;
 import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes admitted requests to the parts of a replica that handle them, and refuses those that are open when it ends.
  * Called on I/O threads and in verification lanes, unless a method says otherwise.
  */
 final class ClientRequests implements Admission.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientRequests.class);
+    private static final Logger LOG = Logs.of(ClientRequests.class);
 
     /** A bundle may be among the entries that another member has executed, so its outcome is unknown. */
     private static final ClientFrames.Refusal CHANGING =

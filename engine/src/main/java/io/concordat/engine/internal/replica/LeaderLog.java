@@ -3,12 +3,12 @@ package io.concordat.engine.internal.replica;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.protocol.Effect;
+import io.concordat.runtime.internal.Logs;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs one line for each new leader, and for each time this member gives up its leader. */
 final class LeaderLog {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderLog.class);
+    private static final Logger LOG = Logs.of(LeaderLog.class);
 
     private LeaderLog() {}
 

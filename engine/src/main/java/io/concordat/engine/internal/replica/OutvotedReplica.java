@@ -10,10 +10,10 @@ import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Protocol;
+import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Withdraws a replica whose state differs from that of a quorum, and lets it return when a quorum has confirmed its
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * parts that answer clients or send snapshots ask {@link StateStanding} themselves. Confined to the loop.
  */
 final class OutvotedReplica {
-    private static final Logger LOG = LoggerFactory.getLogger(OutvotedReplica.class);
+    private static final Logger LOG = Logs.of(OutvotedReplica.class);
 
     /**
      * After so many rounds without a leader it campaigns nevertheless, and hands over when it has won. Under Raft its

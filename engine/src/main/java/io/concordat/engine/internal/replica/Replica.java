@@ -36,13 +36,13 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One member of one group, for one epoch. It connects the parts of a replica, and steps the protocol on its loop
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * private or say otherwise.
  */
 public final class Replica extends ReplicaLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+    private static final Logger LOG = Logs.of(Replica.class);
 
     public final ReplicaContext context;
     public final Applier applier;

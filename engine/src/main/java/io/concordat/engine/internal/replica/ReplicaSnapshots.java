@@ -24,18 +24,18 @@ import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Installs, serves and removes a replica's snapshots, as the protocol asks for it. Confined to the loop. */
 final class ReplicaSnapshots {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSnapshots.class);
+    private static final Logger LOG = Logs.of(ReplicaSnapshots.class);
     private static final long ROOT_WAIT_NANOS = 60_000_000_000L;
 
     private final SnapshotStore store;

@@ -3,15 +3,15 @@ package io.concordat.engine.internal.replica;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.runtime.internal.Logs;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether a replica has lost promises that it made. The disk stores a loss, so that a restart does not hide it, and
  * the operator is warned, because a second loss may be one too many. Confined to the replica's loop.
  */
 final class StateLossMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger(StateLossMonitor.class);
+    private static final Logger LOG = Logs.of(StateLossMonitor.class);
 
     private final ReplicaContext context;
     private final Protocol protocol;

@@ -15,11 +15,11 @@ import io.concordat.engine.internal.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the state of an outvoted replica. It fetches a snapshot of the quorum from after the difference, and
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * stay as they are, and a crash at any step leads back to the old snapshot and the next attempt. Confined to the loop.
  */
 final class StateRepair {
-    private static final Logger LOG = LoggerFactory.getLogger(StateRepair.class);
+    private static final Logger LOG = Logs.of(StateRepair.class);
 
     final ReplicaContext context;
     final Applier applier;

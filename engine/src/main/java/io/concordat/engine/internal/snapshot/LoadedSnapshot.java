@@ -22,6 +22,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot read back and verified: every chunk against the manifest, the whole against the state hash.
@@ -157,7 +157,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
 
     /** Chooses the snapshot from which a restart continues: the newest intact one that the log continues. */
     public static final class SnapshotStart {
-        private static final Logger LOG = LoggerFactory.getLogger(SnapshotStart.class);
+        private static final Logger LOG = Logs.of(SnapshotStart.class);
 
         private SnapshotStart() {}
 

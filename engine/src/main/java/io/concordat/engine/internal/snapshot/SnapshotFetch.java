@@ -10,6 +10,7 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -22,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches one snapshot from several members at once. The manifest is verified against the signed announcement, each
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * loop.
  */
 public final class SnapshotFetch {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
+    private static final Logger LOG = Logs.of(SnapshotFetch.class);
     private static final int WINDOW = 6;
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
     private static final long CHECK_NANOS = 250_000_000;

@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -16,14 +17,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends pieces of the local snapshots to members that ask. A snapshot that is being fetched is pinned: neither it nor
  * the log after it is removed while the transfer makes progress. Thread-safe; reads in the pool.
  */
 public final class SnapshotServer {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotServer.class);
+    private static final Logger LOG = Logs.of(SnapshotServer.class);
 
     /** A receiver asks again after a few seconds; after this time its transfer has ended. */
     static final long PINNED_NANOS = 30_000_000_000L;

@@ -9,6 +9,7 @@ import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.snapshot.Manifest.ManifestFile;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group's snapshots on disk. A manifest gets its name only when it and all its chunks are durable. Chunks are named
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; blocks on the disk.
  */
 public final class SnapshotStore {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
+    private static final Logger LOG = Logs.of(SnapshotStore.class);
     private static final String MANIFEST = "manifest-";
     private static final String PENDING = "pending-";
     private static final String PART = ".part";

@@ -15,6 +15,7 @@ import io.concordat.engine.internal.state.TreeState;
 import io.concordat.protocol.Event;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
@@ -30,14 +31,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes frozen states to disk beside the running group: one at a time, in the pool, in steps with pauses between them,
  * and not more than a fifth of the time. Thread-safe; nothing here blocks its caller.
  */
 public final class SnapshotWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
+    private static final Logger LOG = Logs.of(SnapshotWriter.class);
     private static final int REST = 4;
     private static final long SLICE_NANOS = 100_000_000;
 

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.snapshot;
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the checkpoint of a durable store, after the rest of its snapshot has proved the summary. No hash names a
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * next one is asked from the beginning. Confined to the replica's loop.
  */
 final class StoreFetch {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreFetch.class);
+    private static final Logger LOG = Logs.of(StoreFetch.class);
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
     private static final long CHECK_NANOS = 250_000_000;
     private static final long STALLED_NANOS = 15_000_000_000L;

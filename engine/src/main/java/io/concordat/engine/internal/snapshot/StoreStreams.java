@@ -2,6 +2,7 @@ package io.concordat.engine.internal.snapshot;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
+import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;
@@ -11,7 +12,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Cuts the checkpoints of a durable store into pieces while they are read. Each reader has one stream and gets its
@@ -21,7 +21,7 @@ final class StoreStreams {
     /** How far requests may be out of order, and so how many pieces are kept for each reader. */
     static final int WINDOW = 4;
 
-    private static final Logger LOG = LoggerFactory.getLogger(StoreStreams.class);
+    private static final Logger LOG = Logs.of(StoreStreams.class);
 
     private final ConcurrentMap<Integer, Cursor> cursors = new ConcurrentSkipListMap<>();
 
