@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * drain.
  *
  * <ul>
- *   <li>The watermark is written after the sync of the log, at most every 10 ms, and at close. A second sync for every
- *       drain would cost as much as the drain (ADR 5).
+ *   <li>The watermark is written after the sync of the log, at most every 10 ms. If only the end of the log has moved,
+ *       it is synced half a second later: a sync costs as much as a drain (ADR 5).
  *   <li>A drain with a hard state is done only when the log and then the watermark are synced.
  *   <li>A drain that shortens a log waits for a watermark with the new end. Otherwise a crash between the two would
  *       look like lost entries.
@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogWriter {
     private static final long SLOT_LAG_NANOS = 10_000_000;
+    private static final long SLOT_SYNC_LAG_NANOS = 500_000_000;
     private static final long DRAIN_BYTES = 8 << 20;
 
     /** Is called for each write in the order of submission: up to some point all are written, then all fail. */
@@ -88,13 +89,22 @@ public final class LogWriter {
     private List<Submission> drain = List.of();
 
     private final Set<RecordLog> stale = new LinkedHashSet<>();
+    /** Logs whose watermark would outlive the process, but not a power cut. */
+    private final Set<RecordLog> unsynced = new LinkedHashSet<>();
+
     private final List<Runnable> awaitStale = new ArrayList<>();
     private final List<Runnable> awaitSyncs = new ArrayList<>();
     private boolean formatRaised;
     private int slotSyncs;
     private @Nullable Runnable afterSlots;
     private Loop.@Nullable Timer idle;
+    private long idleAt;
     private long slotsWrittenAt;
+    /** When {@link #unsynced} got its first element. */
+    private long unsyncedSince;
+    /** More than the end of a log has changed, so the next watermarks are synced at once. */
+    private boolean urgent;
+
     private @Nullable String failure;
 
     public LogWriter(Loop loop, Disk disk, Clock clock) {
@@ -200,6 +210,7 @@ public final class LogWriter {
             }
             stale.addAll(logs);
             awaitStale.add(() -> synced.complete(incarnation));
+            urgent = true;
             if (drain.isEmpty()) {
                 armIdle();
             }
@@ -216,6 +227,7 @@ public final class LogWriter {
         loop.execute(() -> {
             if (change.getAsBoolean()) {
                 stale.add(log);
+                urgent = true;
                 if (drain.isEmpty()) {
                     armIdle();
                 }
@@ -394,6 +406,7 @@ public final class LogWriter {
     private void slotsThen(Runnable next) {
         Runnable write = () -> {
             afterSlots = next;
+            urgent = true;
             writeSlots();
         };
         if (slotSyncs == 0) {
@@ -417,9 +430,8 @@ public final class LogWriter {
             armIdle();
         } else if (slotSyncs > 0) {
             afterSlots = this::next;
-        } else if (!stale.isEmpty()) {
-            afterSlots = this::next;
-            writeSlots();
+        } else if (!stale.isEmpty() || !unsynced.isEmpty()) {
+            slotsThen(this::next);
         } else {
             disarmIdle();
             failure = "the log writer is closed";
@@ -431,11 +443,19 @@ public final class LogWriter {
     }
 
     private void armIdle() {
-        if (idle == null && !stale.isEmpty() && failure == null) {
-            idle = loop.schedule(SLOT_LAG_NANOS, () -> {
+        if (failure != null || (stale.isEmpty() && unsynced.isEmpty())) {
+            return;
+        }
+        long now = clock.monotonicNanos();
+        long due = stale.isEmpty() ? unsyncedSince + SLOT_SYNC_LAG_NANOS : now + SLOT_LAG_NANOS;
+        if (idle == null || due - idleAt < 0) {
+            disarmIdle();
+            idleAt = due;
+            idle = loop.schedule(due - now, () -> {
                 idle = null;
                 if (slotSyncs == 0 && failure == null) {
                     writeSlots();
+                    armIdle();
                 }
             });
         }
@@ -448,15 +468,15 @@ public final class LogWriter {
         }
     }
 
-    /** Writes and syncs the slots of every group whose log has moved. */
+    /** Writes the slots of every group whose log has moved, and syncs all written slots if that is due. */
     private void writeSlots() {
         List<RecordLog> logs = List.copyOf(stale);
         stale.clear();
-        awaitSyncs.addAll(awaitStale);
-        awaitStale.clear();
         disarmIdle();
         slotsWrittenAt = clock.monotonicNanos();
-        slotSyncs += logs.size();
+        if (unsynced.isEmpty()) {
+            unsyncedSince = slotsWrittenAt;
+        }
         for (RecordLog log : logs) {
             try {
                 log.slots().write();
@@ -464,8 +484,21 @@ public final class LogWriter {
                 fail(String.valueOf(e.getMessage()), List.of());
                 return;
             }
-            attempt(log.slots()::sync, this::slotSynced);
+            unsynced.add(log);
         }
+        if (urgent || slotsWrittenAt - unsyncedSince >= SLOT_SYNC_LAG_NANOS) {
+            syncSlots();
+        }
+    }
+
+    private void syncSlots() {
+        List<RecordLog> logs = List.copyOf(unsynced);
+        unsynced.clear();
+        urgent = false;
+        awaitSyncs.addAll(awaitStale);
+        awaitStale.clear();
+        slotSyncs += logs.size();
+        logs.forEach(log -> attempt(log.slots()::sync, this::slotSynced));
     }
 
     private void slotSynced() {
@@ -515,6 +548,7 @@ public final class LogWriter {
     private void fail(String reason, List<Submission> taken) {
         failure = reason;
         stale.clear();
+        unsynced.clear();
         afterSlots = null;
         disarmIdle();
         List<Submission> rest = new ArrayList<>(drain);

@@ -18,11 +18,12 @@ import io.concordat.protocol.LogWrite.LogTail;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's two slots and the content of the next one. Always overwrites the older slot, so that a torn write leaves
- * the newer one. Confined to the log writer's loop once the log is open.
+ * A group's two slots and the content of the next one. All writes between two syncs go to the same slot, so that a
+ * power cut can tear only that one. Confined to the log writer's loop once the log is open.
  */
 final class WatermarkSlots {
     private final SlotFile file;
@@ -30,6 +31,9 @@ final class WatermarkSlots {
     private @Nullable Watermark found;
     private long epoch;
     private int nextSlot;
+    /** The newest slot was found at opening. A killed process may have left it unsynced. */
+    private boolean inherited;
+
     private long sequence;
     private OwnIncarnations starts;
     private HardState hardState = HardState.INITIAL;
@@ -47,6 +51,7 @@ final class WatermarkSlots {
         this.found = found;
         this.sequence = found == null ? 0 : found.sequence();
         this.nextSlot = 1 - newest;
+        this.inherited = found != null;
         this.starts = found == null ? OwnIncarnations.NONE : found.starts();
         if (found != null) {
             epoch = found.epoch();
@@ -224,7 +229,7 @@ final class WatermarkSlots {
         return starts;
     }
 
-    /** Writes the older slot; durable only after {@link #sync}. */
+    /** Durable only after {@link #sync}. */
     void write() throws StorageException {
         LogTail shown = missing == null ? tail : missing;
         long fileId = closed ? 0 : file.fileId();
@@ -245,18 +250,32 @@ final class WatermarkSlots {
         } catch (IOException e) {
             throw StorageException.failed("the watermark cannot be written: " + e.getMessage(), e);
         }
-        nextSlot = 1 - nextSlot;
     }
 
-    /** Blocks until the older slot is written and durable. */
+    /** Blocks until a slot is written and durable. */
     void writeSynced() throws StorageException {
+        makeInheritedDurable();
         write();
+        awaitSync(this::sync);
+    }
+
+    /** Must precede the first write, which goes to the slot that may be the only durable one. Blocks. */
+    void makeInheritedDurable() throws StorageException {
+        if (inherited) {
+            inherited = false;
+            awaitSync(file::sync);
+        }
+    }
+
+    private static void awaitSync(Consumer<Completion> sync) throws StorageException {
         Awaited synced = new Awaited();
-        sync(synced);
+        sync.accept(synced);
         synced.await("syncing the watermark");
     }
 
+    /** After a write. The next write must wait for the completion. */
     void sync(Completion completion) {
+        nextSlot = 1 - nextSlot;
         file.sync(completion);
     }
 }

@@ -12,11 +12,13 @@ import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.Invariant;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LogWriterTest {
     private static final long SLOT_LAG = 10_000_000;
+    private static final long SYNC_LAG = 500_000_000;
 
     private final InMemoryDisk memory = new InMemoryDisk();
     private final SlowDisk disk = new SlowDisk(memory);
@@ -74,10 +76,8 @@ class LogWriterTest {
         node.loop.advance(SLOT_LAG);
         disk.finish(0);
         node.written();
-        assertThat(disk.asked).containsExactly("log 2", "slot 3 t0", "slot sync", "log 1");
-
-        // Promises wait for the log only.
-        disk.finish(1);
+        assertThat(disk.asked).containsExactly("log 2", "slot 3 t0", "log 1");
+        disk.finish(0);
         node.written();
         assertThat(node.reported).containsExactly("written 1", "written 2", "written 3");
     }
@@ -98,7 +98,7 @@ class LogWriterTest {
         node.loop.advance(SLOT_LAG / 4);
         disk.finish(0);
         node.written();
-        assertThat(disk.asked).endsWith("slot 6 t0", "slot sync", "log 1");
+        assertThat(disk.asked).endsWith("slot 6 t0", "log 1");
     }
 
     @Test
@@ -110,7 +110,89 @@ class LogWriterTest {
         node.loop.advance(9_000_000);
         assertThat(disk.asked).containsExactly("log 2");
         node.loop.advance(1_000_000);
+        assertThat(disk.asked).containsExactly("log 2", "slot 3 t0");
+        node.loop.advance(SYNC_LAG - 1);
+        assertThat(disk.asked).doesNotContain("slot sync");
+        node.loop.advance(1);
         assertThat(disk.asked).containsExactly("log 2", "slot 3 t0", "slot sync");
+    }
+
+    @Test
+    void S20_aWriteThatFollowsAWatermarkGetsItsOwnWithinTheShortLag() throws Exception {
+        LogFixture node = started();
+        appendAndSync(node);
+        node.loop.advance(SLOT_LAG);
+        appendAndSync(node);
+        node.loop.advance(SLOT_LAG);
+
+        assertThat(disk.asked).containsExactly("log 1", "slot 2 t0", "log 1", "slot 3 t0");
+    }
+
+    @Test
+    void underLoadTheWatermarkIsSyncedTwiceASecondAndNoPromiseWaitsForIt() throws Exception {
+        LogFixture node = started();
+        for (long passed = 0; passed <= SYNC_LAG; passed += SLOT_LAG) {
+            assertThat(disk.asked).doesNotContain("slot sync");
+            appendAndSync(node);
+            node.loop.advance(SLOT_LAG);
+        }
+        assertThat(disk.asked).containsOnlyOnce("slot sync");
+
+        node.reported.clear();
+        node.append(1, 1).written();
+        disk.finish(1);
+        node.written();
+        assertThat(node.reported).singleElement().asString().startsWith("written");
+    }
+
+    @Test
+    void S21_allWritesBetweenTwoSyncsGoToOneSlot() throws Exception {
+        LogFixture node = started();
+        List<Bytes> synced = slots();
+        for (int i = 0; i < 3; i++) {
+            appendAndSync(node);
+            node.loop.advance(SLOT_LAG);
+        }
+        List<Bytes> unsynced = slots();
+        assertThat(unsynced)
+                .filteredOn(synced::contains)
+                .as("what a power cut cannot tear")
+                .hasSize(1);
+
+        node.loop.advance(SYNC_LAG);
+        disk.finish(0);
+        appendAndSync(node);
+        node.loop.advance(SLOT_LAG);
+        assertThat(slots()).filteredOn(unsynced::contains).hasSize(1).doesNotContainAnyElementsOf(synced);
+    }
+
+    @Test
+    void S22_aStartSyncsTheSlotThatItFindsBeforeItOverwritesTheOther() throws Exception {
+        LogFixture.fresh(disk);
+        disk.asked.clear();
+
+        LogFixture.restart(disk);
+
+        assertThat(disk.asked).filteredOn(asked -> asked.startsWith("slot")).startsWith("slot sync", "slot 1 t0");
+    }
+
+    @Test
+    void S23_aStateLossIsSyncedWithTheNextWatermark() throws Exception {
+        LogFixture node = started();
+        node.writer.stateLost(node.opened.log());
+        node.idle();
+
+        assertThat(disk.asked).containsExactly("slot 1 t0", "slot sync");
+    }
+
+    private void appendAndSync(LogFixture node) {
+        node.append(1, 1).written();
+        disk.finish(0);
+        node.written();
+    }
+
+    private List<Bytes> slots() throws IOException {
+        return List.of(memory.slots(0).read(0), memory.slots(0).read(1));
     }
 
     @Test
@@ -132,8 +214,6 @@ class LogWriterTest {
         node.append(2, 2).written();
         disk.finish(0);
         node.idle();
-        disk.finish(0);
-        node.written();
         disk.asked.clear();
 
         node.replace(2, 1).written();
@@ -152,6 +232,7 @@ class LogWriterTest {
         LogFixture node = started();
         node.append(1, 1).written();
         node.promise(2, 1);
+        node.writer.recovered(node.opened.log(), 1);
         node.loop.advance(SLOT_LAG);
         disk.finish(0);
         node.written();

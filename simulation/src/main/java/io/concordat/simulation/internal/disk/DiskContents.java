@@ -226,8 +226,9 @@ final class DiskContents {
             };
         }
 
-        boolean clean() {
-            return !dirty(0) && !dirty(1);
+        /** Whether the next process would read something that was written after {@code time}. */
+        boolean showsSince(long time) {
+            return seen[0].time > time || seen[1].time > time;
         }
 
         private boolean dirty(int slot) {

@@ -99,11 +99,13 @@ public final class SimulatedDisk {
 
     /** A bit flips in the last record of the log, which the next start ignores. False when there is no record. */
     public boolean corruptTail() {
-        return contents.loseTail(1) > 0;
+        return tearTail(1) > 0;
     }
 
     /** The log file loses up to {@code most} of its newest records. Returns how many. */
     public int tearTail(int most) {
+        // The kernel writes the slots back. A power cut before that, on top of the damage, is outside the budget.
+        slots.values().forEach(file -> file.beginSync().run());
         return contents.loseTail(most);
     }
 
@@ -147,13 +149,13 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Whether everything was synced some time ago, slots included. Only then can damage to the last records be
+     * Whether the log was synced some time ago, and the slots were written since. Only then can damage to the last records be
      * detected: a bit that flips before the watermark follows the log is outside the budget of faults. That takes
      * milliseconds, or as long as the process is paused.
      */
     public boolean settled() {
         return contents.unsynced() == 0
-                && slots.values().stream().allMatch(file -> file.clean() && file.keepsSince(lastLogSync - 1))
+                && slots.values().stream().allMatch(file -> file.showsSince(lastLogSync - 1))
                 && time.now() - lastSync > 50_000_000;
     }
 
