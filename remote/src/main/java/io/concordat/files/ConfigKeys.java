@@ -38,157 +38,226 @@ public final class ConfigKeys {
     private static final Limits USUAL = Limits.DEFAULTS;
     private static final List<ConfigKey> OF_A_NODE = List.of(
             ConfigKey.of(NODE, FLAG, "log.sync", "true")
-                    .means("Whether a write is synced before it is acknowledged. With false, a power cut loses data."),
+                    .means("Whether the node syncs each write to disk before it acknowledges the write. With"
+                            + " false, a power cut can lose acknowledged data."),
             ConfigKey.of(NODE, BYTES, "disk.reserve", "256MiB", "0 to 64GiB")
-                    .means("Free space below which a node takes no writes; a restart may need what the write-ahead log"
-                            + " holds."),
+                    .means("The free disk space below which the node accepts no writes. A restart may need as"
+                            + " much free space as the write-ahead log occupies."),
             ConfigKey.of(NODE, BYTES, "jvm.heap", "512MiB", "64MiB to 64GiB")
-                    .means("Heap of the node's JVM, fixed at its start. It must hold what clients can fill."),
+                    .means("The heap size of the node's JVM, which is fixed at its start. It must have room for"
+                            + " all that clients can fill: the states and the queues."),
             ConfigKey.of(NODE, TEXT, "listen", "")
-                    .means("Address to bind; by default the host that cluster.toml names."),
+                    .means("The address on which the node listens. By default, this is the host that"
+                            + " cluster.toml names."),
             ConfigKey.of(NODE, DURATION, "client.timeout", "10s", "1ms to 86400s")
-                    .means("How long a program that hosts the node waits for the outcome of a command or query."),
+                    .means("How long a program that embeds the node waits for the outcome of a command or query."),
             ConfigKey.of(NODE, DURATION, "client.session", "60s", "1s to 86400s")
-                    .means("Idle time after which the session of a program that hosts the node ends."),
+                    .means("How long the session of a program that embeds the node lasts without a request."),
             ConfigKey.of(NODE, FLAG, "http.enabled", "false")
-                    .means("Whether the node serves a status page, /metrics, /livez, /readyz and /status over HTTP, on"
-                            + " its peer port + 2."),
+                    .means("Whether the node serves a status page, /metrics, /livez, /readyz and /status over"
+                            + " HTTP, on its peer port + 2."),
             ConfigKey.of(NODE, TEXT, "http.listen", "127.0.0.1")
-                    .means("The address of the HTTP port. It asks for no password."),
+                    .means("The address on which the HTTP port listens. That port asks for no password."),
             ConfigKey.of(NODE, BYTES, "changes.kept-bytes", "16MiB", "64KiB to 4GiB")
-                    .means("Heap for executed commands that are kept for listeners, for all groups together."),
-            ConfigKey.of(NODE, NUMBER, "net.io-threads", "2", "1 to 64").means("Threads for connections."));
+                    .means("The heap in which the node keeps executed commands for listeners, for all groups"
+                            + " together."),
+            ConfigKey.of(NODE, NUMBER, "net.io-threads", "2", "1 to 64")
+                    .means("The number of threads that serve network connections."));
     private static final List<ConfigKey> OF_THE_CLUSTER = List.of(
             ConfigKey.of(CLUSTER, TEXT, "protocol", "raft")
-                    .means("The protocol: raft (crash faults, n = 2f+1) or pbft (Byzantine faults, n = 3f+1)."),
+                    .means("The protocol: raft tolerates f crashed nodes out of 2f+1, and pbft tolerates f"
+                            + " Byzantine nodes out of 3f+1."),
             ConfigKey.of(CLUSTER, TEXT, "services", "counter,lock,limiter")
-                    .means("Services mounted in group main, separated by commas."),
+                    .means("The services that run in the group main, separated by commas."),
             ConfigKey.of(CLUSTER, TEXT, "limiter.keys", "")
-                    .means("Public keys of the clients and administrators that may set rate limits, separated by"
-                            + " commas; by default all may."),
+                    .means("The public keys of the clients and administrators that may set rate limits,"
+                            + " separated by commas. By default, every key may set them."),
             ConfigKey.of(CLUSTER, TEXT, "groups", "")
-                    .means("Groups beside main, separated by commas, whose state machines a program brings: every"
-                            + " member calls Concordat.node(directory).host(name, machine)."),
+                    .means("The groups other than main, separated by commas. Your program supplies their state"
+                            + " machines: on every member, it calls Concordat.node(directory).host(name, machine)."),
             ConfigKey.of(CLUSTER, NUMBER, RestoreFloor.KEY, "", "0 to " + RestoreFloor.MOST)
-                    .means("Fences and revisions continue above it, also in groups and services that are added later."
-                            + " Only restore and recover set it; no file holds it."),
-            ConfigKey.of(CLUSTER, FLAG, "tls", "true").means("TLS 1.3 with pinned keys on every connection."),
-            ConfigKey.of(CLUSTER, FLAG, "signatures", "true").means("Whether promises and bundles are signed."),
+                    .means("The number above which fences and revisions continue after a restore, even in groups"
+                            + " and services that are added later. Only restore and recover set it, and it is not"
+                            + " written to cluster.toml."),
+            ConfigKey.of(CLUSTER, FLAG, "tls", "true").means("Whether every connection uses TLS 1.3 with pinned keys."),
+            ConfigKey.of(CLUSTER, FLAG, "signatures", "true")
+                    .means("Whether votes, acknowledgements and the commands of clients are signed."),
             ConfigKey.of(CLUSTER, DURATION, "raft.election-timeout", "500ms", "50ms to 60s")
-                    .means("Minimum leaderless time before an election; each follower waits between one and two of"
-                            + " these. It grows while it is too short for the network or the disks."),
+                    .means("How long a follower waits for its leader before it starts an election. Each follower"
+                            + " waits between one and two times this value. The timeout grows while it is too short"
+                            + " for the network or the disks."),
             ConfigKey.of(CLUSTER, DURATION, "raft.heartbeat-interval", "", "1ms to 60s")
-                    .means("Pause between heartbeats; by default a fraction of the election timeout."),
+                    .means("The time between two heartbeats of the leader. By default it is a fifth of the"
+                            + " election timeout, and it may be at most half of that timeout."),
             ConfigKey.of(CLUSTER, FLAG, "raft.lease", "false")
-                    .means("Whether a leader answers reads under a lease, without asking a majority. This needs"
-                            + " clocks that run at nearly one rate. A killed leader is then replaced no sooner than an"
-                            + " election timeout."),
+                    .means("Whether a leader answers reads under a lease, without asking a majority. This"
+                            + " requires clocks that run at nearly the same rate. Replacing a killed leader then"
+                            + " takes at least one election timeout."),
             ConfigKey.of(CLUSTER, NUMBER, "raft.max-clock-drift", "10000", "0 to 500000")
-                    .means("How far the rate of any node's clock may be from the true one, in parts per million."),
+                    .means("How much the rate of any node's clock may differ from the true rate, in parts per"
+                            + " million."),
             ConfigKey.of(CLUSTER, DURATION, "pbft.request-timeout", "2s", "100ms to 60s")
-                    .means("How long a request may wait before its primary is suspected; grows while views fail."),
+                    .means("How long a request may wait before a backup suspects the primary. The timeout grows"
+                            + " while views keep failing."),
             ConfigKey.of(CLUSTER, NUMBER, "pbft.checkpoint-interval", "64", "8 to 1024")
-                    .means("Slots between two checkpoints; twice as many are under agreement at once, at most."),
+                    .means("The number of slots between two checkpoints. At most twice as many slots are under"
+                            + " agreement at one time."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.every-bytes", "64MiB", "1 to 64GiB")
-                    .means("A snapshot is due after so many bytes of executed batches."),
+                    .means("A snapshot is due when a group has executed this many bytes of batches since the"
+                            + " last one."),
             ConfigKey.of(CLUSTER, NUMBER, "snapshot.every-commands", "200000", "1 to 1099511627776")
-                    .means("A snapshot is due after so many executed commands."),
+                    .means("A snapshot is due when a group has executed this many commands since the last one."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.write-rate", "128MiB", "1 to 64GiB")
-                    .means("Bytes of snapshots written per second at most, by each group of a node."),
+                    .means("The most bytes per second that each group of a node writes into snapshots."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.transfer-rate", "64MiB", "1 to 64GiB")
-                    .means("Bytes of snapshots fetched per second at most, by each group of a node."),
+                    .means("The most bytes of snapshots per second that each group of a node fetches from other"
+                            + " nodes."),
             ConfigKey.of(CLUSTER, BYTES, "snapshot.trailing-log", "256MiB", "1 to 64GiB")
-                    .means("Log kept before the newest snapshot for members in contact that still need it."
-                            + " A larger durable store raises this to its size."),
+                    .means("How much log before the newest snapshot is kept for connected members that still"
+                            + " need it. If a durable store is larger than this, its size is used instead."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes", "256MiB", "1MiB to 64GiB")
-                    .means("Memory that a group's state may take by estimate: 160 bytes an entry and its content."),
+                    .means("The memory that the state of one group may use. Each entry is estimated as its"
+                            + " content plus 160 bytes."),
             ConfigKey.of(CLUSTER, BYTES, "limits.state-bytes-per-client", "128MiB", "1MiB to 64GiB")
-                    .means("The part of it that the commands of one client key may fill."),
+                    .means("The part of a group's state that the commands of one client key may fill."),
             ConfigKey.of(CLUSTER, TEXT, GroupLimits.BY_GROUP, "")
-                    .means("Groups with another bound than limits.state-bytes, as main=64MiB,ledger=1GiB. A client key"
-                            + " may fill the same part of it."));
+                    .means("State limits for single groups, which replace limits.state-bytes, as in"
+                            + " main=64MiB,ledger=1GiB. One client key may fill the same fraction of such a group as"
+                            + " of any other group."));
     private static final List<ConfigKey> OF_FORMING = List.of(
             ConfigKey.of(NODE, TEXT, "form.peers", "")
-                    .means("The founders of a cluster that needs no init, as a=h1:7400,b=h2:7400,c=h3:7400."),
+                    .means("The founders of a cluster that forms without init, as in"
+                            + " a=h1:7400,b=h2:7400,c=h3:7400."),
             ConfigKey.of(NODE, TEXT, "form.self", "")
-                    .means("This node among the peers: NAME, or NAME=HOST:PORT for one that may be no founder."),
+                    .means("The name of this node among the peers. A node that may not be among the founders"
+                            + " also needs its address: NAME=HOST:PORT."),
             ConfigKey.of(NODE, TEXT, "form.secret-file", "")
-                    .means("File with the secret of the peers. With it, a node answers others that prove the secret."),
+                    .means("The file that contains the secret of the peers. With this setting, the node answers"
+                            + " others that prove that they have the secret."),
             ConfigKey.of(NODE, TEXT, "form.cluster-id", "")
-                    .means("The id in cluster.toml. With it, an empty node joins only that cluster and forms none."),
+                    .means("The id from cluster.toml. With this setting, an empty node joins only that cluster,"
+                            + " and never forms a new one."),
             ConfigKey.of(NODE, DURATION, "form.timeout", "120s", "1ms to 86400s")
-                    .means("How long a call of a program waits for its node to form or join a cluster."));
+                    .means("How long a call of an embedding program waits for the node to form or join a"
+                            + " cluster."));
     private static final List<ConfigKey> OF_ETCD = List.of(
             ConfigKey.of(NODE, TEXT, "etcd.listen", "")
-                    .means("HOST or HOST:PORT of the etcd endpoint; by default the node's address and its peer port"
-                            + " + 3."),
+                    .means("The HOST or HOST:PORT on which the etcd endpoint listens. By default, this is the"
+                            + " node's address and its peer port + 3."),
             ConfigKey.of(NODE, TEXT, "etcd.certificate", "")
-                    .means("PEM file with the certificate chain of the etcd endpoint. With it the port speaks TLS."),
-            ConfigKey.of(NODE, TEXT, "etcd.key", "").means("PEM file with the private key of that certificate."),
+                    .means("The PEM file with the certificate chain of the etcd endpoint. With this setting, the"
+                            + " endpoint uses TLS."),
+            ConfigKey.of(NODE, TEXT, "etcd.key", "").means("The PEM file with the private key for etcd.certificate."),
             ConfigKey.of(NODE, TEXT, "etcd.client-ca", "")
-                    .means("PEM file with certificate authorities. Each etcd client needs a certificate from one."),
+                    .means("The PEM file with the trusted certificate authorities. With this setting, each etcd"
+                            + " client needs a certificate from one of them."),
             ConfigKey.of(NODE, FLAG, "etcd.plain", "false")
-                    .means("Whether the etcd endpoint may listen beyond loopback without TLS, open to everyone."),
+                    .means("Whether the etcd endpoint may listen on other addresses than loopback without TLS,"
+                            + " which opens it to everyone."),
             ConfigKey.of(NODE, FLAG, "etcd.any-client", "false")
-                    .means("Whether it may listen beyond loopback with TLS but without client certificates."),
+                    .means("Whether the etcd endpoint may listen on other addresses than loopback with TLS, but"
+                            + " without asking clients for certificates."),
             ConfigKey.of(NODE, TEXT, "etcd.rescue-password", "")
-                    .means("A file with a second password for etcd's user root, for when its own is lost."),
+                    .means("A file with a second password for etcd's user root. Use it when the password of root"
+                            + " is lost."),
             ConfigKey.of(NODE, DURATION, "etcd.progress-interval", "600s", "100ms to 86400s")
-                    .means("Pause between progress messages to idle watchers that have asked for them."),
+                    .means("The time between two progress messages to an idle watcher that has asked for them."),
             ConfigKey.of(CLUSTER, TEXT, "etcd.advertise", "")
-                    .means("URLs in etcd's member list, as 1=https://a:2379,2=https://b:2379; by default each node's"
-                            + " host and its peer port + 3."),
+                    .means("The URLs in etcd's member list, as in 1=https://a:2379,2=https://b:2379. By default,"
+                            + " each URL has the node's host and its peer port + 3."),
             ConfigKey.of(CLUSTER, BYTES, "etcd.quota", "128MiB", "1MiB to 64GiB")
-                    .means("Memory for etcd's keys, history and leases, by estimate. It needs 8/7 of itself in"
-                            + " limits.state-bytes-per-client, which init raises; the default takes what fits."),
+                    .means("The estimated memory that etcd's keys, history and leases may use."
+                            + " limits.state-bytes-per-client must be at least 8/7 of the quota, and init raises"
+                            + " that limit for a quota that you set. The default quota shrinks to fit the limits."),
             ConfigKey.of(CLUSTER, DURATION, "etcd.retention", "3600s", "0s to 31536000s")
-                    .means("Age at which etcd's history is compacted. With 0s only clients compact."),
+                    .means("The age at which etcd's history is compacted. With 0s, it is compacted only when a"
+                            + " client asks for that."),
             ConfigKey.of(CLUSTER, NUMBER, "etcd.retention-revisions", "100000", "1 to 1000000000")
-                    .means("Revisions of etcd's history beyond which it is compacted before that age."));
+                    .means("The number of revisions above which etcd's history is compacted, even if it is"
+                            + " younger than etcd.retention."));
     /**
      * The components of {@link Limits}. All nodes agree on them, because several decide what a replica executes: two
      * replicas with different bounds would part ways.
      */
     private static final List<ConfigKey> BOUNDS = List.of(
-            limit("hello-bytes", USUAL.helloBytes(), "The first message of a connection."),
-            limit("peer-frame-bytes", USUAL.peerFrameBytes(), "One frame between nodes."),
-            limit("client-frame-bytes", USUAL.clientFrameBytes(), "One frame of a client."),
-            limit("bundle-bytes", USUAL.bundleBytes(), "One bundle of commands."),
-            limit("bundle-commands", USUAL.bundleCommands(), "Commands in one bundle."),
-            limit("batch-bytes", USUAL.batchBytes(), "One log entry."),
-            limit("peer-window-bytes", USUAL.peerWindowBytes(), "Replication in flight to one node."),
+            limit("hello-bytes", USUAL.helloBytes(), "The largest first message of a connection."),
+            limit("peer-frame-bytes", USUAL.peerFrameBytes(), "The largest frame between two nodes."),
+            limit("client-frame-bytes", USUAL.clientFrameBytes(), "The largest frame between a client and a node."),
+            limit(
+                    "bundle-bytes",
+                    USUAL.bundleBytes(),
+                    "The largest bundle of commands. It also limits the size of one command."),
+            limit("bundle-commands", USUAL.bundleCommands(), "The most commands in one bundle."),
+            limit("batch-bytes", USUAL.batchBytes(), "The largest batch, which is the content of one log entry."),
+            limit(
+                    "peer-window-bytes",
+                    USUAL.peerWindowBytes(),
+                    "The most bytes of log entries that may be in flight to one node."),
             limit(
                     "entry-cache-bytes",
                     USUAL.entryCacheBytes(),
-                    "Recent entries kept in memory; groups share it if the heap is small."),
+                    "The memory for the recent log entries of a group. If the heap is small, all groups"
+                            + " share this amount."),
             limit(
                     "pending-bytes",
                     USUAL.pendingBytes(),
-                    "Admitted but not yet applied; groups share it if the heap is small."),
-            limit("session-pending-bytes", USUAL.sessionPendingBytes(), "Admitted but not yet applied, one session."),
-            limit("connection-outbound-bytes", USUAL.connectionOutboundBytes(), "Unsent bytes to one connection."),
-            limit("connections", USUAL.connections(), "Connections of all clients."),
-            limit("connections-per-client", USUAL.connectionsPerClient(), "Connections of one client key."),
+                    "The most bytes of requests that a group has admitted but not yet executed. If the"
+                            + " heap is small, all groups share this amount."),
+            limit(
+                    "session-pending-bytes",
+                    USUAL.sessionPendingBytes(),
+                    "The most bytes of one session's requests that are admitted but not yet executed."),
+            limit(
+                    "connection-outbound-bytes",
+                    USUAL.connectionOutboundBytes(),
+                    "The most bytes that may wait to be sent on one connection."),
+            limit(
+                    "connections",
+                    USUAL.connections(),
+                    "The most connections that a node accepts from all clients together."),
+            limit(
+                    "connections-per-client",
+                    USUAL.connectionsPerClient(),
+                    "The most connections that a node accepts with one client key."),
             limit(
                     "half-open-connections",
                     USUAL.halfOpenConnections(),
-                    "Connections that have not finished their hello."),
-            limit("sessions", USUAL.sessions(), "Sessions of a group."),
-            limit("session-reply-bytes", USUAL.sessionReplyBytes(), "Replies kept for one session's retries."),
-            limit("session-event-bytes", USUAL.sessionEventBytes(), "Unacknowledged events of one session."),
-            limit("pending-reads", USUAL.pendingReads(), "Reads waiting for their index."),
+                    "The most connections that have not finished their handshake yet."),
+            limit("sessions", USUAL.sessions(), "The most sessions in one group."),
+            limit(
+                    "session-reply-bytes",
+                    USUAL.sessionReplyBytes(),
+                    "The most bytes of replies that are stored for one session, in case its client"
+                            + " repeats a command."),
+            limit(
+                    "session-event-bytes",
+                    USUAL.sessionEventBytes(),
+                    "The most bytes of events that one session has not acknowledged yet."),
+            limit(
+                    "pending-reads",
+                    USUAL.pendingReads(),
+                    "The most reads that may wait for the log index at which they can be answered."),
             limit("name-bytes", USUAL.nameBytes(), "The longest name of a counter, lock or rate limit."),
             limit(
                     "receiving-bytes",
                     USUAL.receivingBytes(),
-                    "Received from clients and not yet taken, all connections."),
-            limit("outbound-bytes", USUAL.outboundBytes(), "Unsent bytes to all clients."),
-            limit("handshakes-per-second", USUAL.handshakesPerSecond(), "Handshakes begun on a port, per second."),
-            limit("sessions-per-client", USUAL.sessionsPerClient(), "Sessions of one client key."),
+                    "The most bytes that a node has received from all clients and not yet passed on to a" + " group."),
+            limit(
+                    "outbound-bytes",
+                    USUAL.outboundBytes(),
+                    "The most bytes that may wait to be sent to all clients together."),
+            limit(
+                    "handshakes-per-second",
+                    USUAL.handshakesPerSecond(),
+                    "The most handshakes that may begin on one port per second."),
+            limit(
+                    "sessions-per-client",
+                    USUAL.sessionsPerClient(),
+                    "The most sessions of one client key in one group."),
             limit(
                     "session-life-seconds",
                     USUAL.sessionLifeSeconds(),
-                    "Longest time that a session lasts without a request."));
+                    "The longest time, in seconds, that a session may last without a request."));
 
     private static final SortedMap<String, ConfigKey> ALL = new TreeMap<>();
 
@@ -210,7 +279,8 @@ public final class ConfigKeys {
                 "",
                 agreed.least(),
                 agreed.most(),
-                "Used by this node in place of the agreed " + name + ", until that is corrected.");
+                "A value that this node uses instead of the agreed " + name + ". Remove it when the agreed value is"
+                        + " corrected.");
     }
 
     private static ConfigKey limit(String name, int otherwise, String doc) {

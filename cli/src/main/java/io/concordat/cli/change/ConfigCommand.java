@@ -19,15 +19,12 @@ import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
 import io.concordat.remote.ClusterConnection;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +52,7 @@ public final class ConfigCommand {
             @Mixin Output output)
             throws IOException {
         if (markdown) {
-            String document = document();
+            String document = ConfigurationPage.markdown();
             output.result(Map.of("markdown", document), document.stripTrailing());
             return 0;
         }
@@ -70,23 +67,6 @@ public final class ConfigCommand {
         }
         output.list(rows);
         return 0;
-    }
-
-    /** {@code docs/operate/configuration.md}: a text of the program with a table made from the registry of keys. */
-    private static String document() throws IOException {
-        String keys = ConfigKeys.all().stream()
-                .map(key -> String.format(
-                        "| `%s` | %s | %s | %s | %s |",
-                        key.name(),
-                        key.scope().file(),
-                        key.otherwise().isEmpty() ? "" : "`" + key.otherwise() + "`",
-                        key.bounds(),
-                        key.doc()))
-                .collect(Collectors.joining("\n"));
-        try (InputStream text = Output.class.getResourceAsStream("configuration.txt")) {
-            return new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8)
-                    .replace("{{keys}}", keys);
-        }
     }
 
     @Command(
