@@ -26,6 +26,7 @@ import io.concordat.net.internal.socket.SocketKind;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.runtime.internal.PortBudget;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientReceiver;
@@ -72,6 +73,7 @@ public final class NettyTransport implements Transport {
     private final Config config;
     private final Endpoint endpoint;
     private final WireCounters counters = new WireCounters();
+    private final PortBudget budget;
     private final IoLoops loops;
     private final HostNames.Lookup lookup;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
@@ -144,6 +146,7 @@ public final class NettyTransport implements Transport {
         CurrentEpoch current =
                 new CurrentEpoch(config.self(), config.peers().keySet(), config.security(), config.limits());
         endpoint = new Endpoint(config.self(), config.cluster(), config.agreed(), current, counters, values);
+        budget = new PortBudget(endpoint::limits);
         loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
         peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
         clientHandshakes = loops.worker("handshake-node-" + config.self());
@@ -260,7 +263,7 @@ public final class NettyTransport implements Transport {
         PeerPort port = new PeerPort(connector, peers, announcements);
         announcements.share();
         peerRole = port;
-        clientRole = new ClientPort(endpoint, clients);
+        clientRole = new ClientPort(endpoint, clients, budget);
         if (!config.security().tls()) {
             LOG.warn(
                     "node {}: INSECURE, no TLS: every process that reaches the ports can act as any node or client",
@@ -305,6 +308,11 @@ public final class NettyTransport implements Transport {
         if (role != null) {
             role.closeStalled(nanos);
         }
+    }
+
+    /** The memory for clients, which the node's other ports share with the client port. */
+    public PortBudget budget() {
+        return budget;
     }
 
     /** Bytes held for clients: unsent ones, and those of incomplete frames. 0 at rest. */

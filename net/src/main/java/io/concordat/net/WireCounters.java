@@ -25,6 +25,8 @@ public final class WireCounters {
     public final LongAdder slowReaders = new LongAdder();
     /** Clients disconnected because they did not finish a frame. */
     public final LongAdder slowSenders = new LongAdder();
+    /** Clients disconnected because the node had no memory for the rest of their frame. */
+    public final LongAdder noRoom = new LongAdder();
 
     /** Whether a refusal may be logged now: unauthenticated senders must not fill the disk with log lines. */
     public boolean mayLog() {
@@ -36,12 +38,21 @@ public final class WireCounters {
     /** All of them by name, for status. */
     public SortedMap<String, Long> values() {
         return new TreeMap<>(Map.of(
-                "malformedConnections", malformed.sum(),
-                "refusedHellos", refused.sum(),
-                "helloTimeouts", helloTimeouts.sum(),
-                "evictedConnections", evicted.sum(),
-                "droppedFrames", droppedFrames.sum(),
-                "slowReaders", slowReaders.sum(),
-                "slowSenders", slowSenders.sum()));
+                "malformedConnections",
+                malformed.sum(),
+                "refusedHellos",
+                refused.sum(),
+                "helloTimeouts",
+                helloTimeouts.sum(),
+                "evictedConnections",
+                evicted.sum(),
+                "droppedFrames",
+                droppedFrames.sum(),
+                "slowReaders",
+                slowReaders.sum(),
+                "slowSenders",
+                slowSenders.sum(),
+                "framesWithoutRoom",
+                noRoom.sum()));
     }
 }

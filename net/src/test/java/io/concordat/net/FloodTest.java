@@ -9,6 +9,8 @@ import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
+import io.concordat.runtime.internal.PortBudget;
+import io.concordat.runtime.internal.PortBudget.Use;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.netty.buffer.ByteBufUtil;
@@ -18,6 +20,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +58,37 @@ class FloodTest {
                 }
                 assertThat(transport.clientBytes()).isLessThanOrEqualTo(2 << 20);
             }
-            TestCluster.await(() -> transport.counters().malformed.sum() > 0);
+            TestCluster.await(() -> transport.counters().noRoom.sum() > 0);
             Socket honest = client(cluster, transport);
             say(honest, "small");
             closeSockets();
             TestCluster.await(() -> transport.clientBytes() == 0 && transport.clientConnections() == 0);
+        }
+    }
+
+    @Test
+    void N23_theClientPortAndTheOtherPortsShareOneBudget() throws Exception {
+        try (TestCluster cluster = new TestCluster(false, 1)) {
+            NettyTransport transport = started(cluster, limits(8 << 20, 8 << 20, 1_000));
+            byte[] large = wire(Frame.of(Frame.Kind.BUNDLE, 0, Bytes.EMPTY, Bytes.wrap(new byte[900 << 10])));
+            PortBudget.Account other = transport.budget().open();
+            assertThat(other.take(Use.SMALL_CALLS, 14 << 20)).isTrue();
+            Socket refused = client(cluster, transport);
+            say(refused, "a small request passes");
+            refused.getOutputStream().write(large);
+            refused.shutdownOutput();
+            assertThat(refused.getInputStream().readAllBytes())
+                    .asString(StandardCharsets.ISO_8859_1)
+                    .contains("BUSY", "no room for a request of this size");
+
+            other.give(Use.SMALL_CALLS, 14 << 20);
+            Socket admitted = client(cluster, transport);
+            admitted.getOutputStream().write(large, 0, large.length - 1);
+            TestCluster.await(() -> transport.clientBytes() >= 900 << 10);
+            assertThat(other.take(Use.SMALL_CALLS, 14 << 20)).isFalse();
+            admitted.getOutputStream().write(large, large.length - 1, 1);
+            node.await("client sent");
+            assertThat(other.take(Use.SMALL_CALLS, 14 << 20)).isTrue();
         }
     }
 

@@ -210,7 +210,7 @@ public final class RunningNode extends HostedNode {
         synchronized (ports) {
             logNames();
             warnOfSettings();
-            http = HttpPort.open(this, directory, entry().peerPort());
+            http = HttpPort.open(this, directory, entry().peerPort(), epochs.transport.budget());
             followFronts();
             promotion = SelfPromotion.start(
                     id(), directory.home(), directory.epochs().file(), epochs.known());
@@ -319,7 +319,7 @@ public final class RunningNode extends HostedNode {
         epochs.fronts.stopAll();
         NodeShutdown.closeEach(http);
         http = null;
-        http = HttpPort.open(this, directory, entry().peerPort());
+        http = HttpPort.open(this, directory, entry().peerPort(), epochs.transport.budget());
     }
 
     /**

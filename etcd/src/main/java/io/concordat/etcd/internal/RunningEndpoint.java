@@ -12,13 +12,13 @@ import io.concordat.etcd.internal.calls.AuthCalls;
 import io.concordat.etcd.internal.calls.Backend;
 import io.concordat.etcd.internal.calls.Calls;
 import io.concordat.etcd.internal.calls.StoreLink;
-import io.concordat.etcd.internal.port.Budget;
 import io.concordat.etcd.internal.port.EtcdPort;
 import io.concordat.etcd.internal.port.Pages;
 import io.concordat.etcd.internal.port.Resources;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.watch.WatchHub;
+import io.concordat.runtime.internal.PortBudget;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
 import io.concordat.services.ServiceLink;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -42,8 +42,6 @@ public final class RunningEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningEndpoint.class);
     private static final int SCAN_THREADS = 2;
     private static final long SWEEP_MILLIS = 250;
-    /** Room for the largest request. */
-    private static final long LEAST_BUDGET_BYTES = 16 << 20;
 
     private final ScheduledThreadPoolExecutor timers = threads("etcd-link", 1);
     private final ScheduledThreadPoolExecutor watches = threads("etcd-watch", 1);
@@ -158,10 +156,10 @@ public final class RunningEndpoint implements AutoCloseable {
                 tls,
                 Calls.of(backend, store, AuthCalls.of(store, backend.context(), logins), hub, logging(scans)),
                 new Pages(store),
-                new Resources(new Budget(budgetBytes(backend.context())), logging(encoders), views::fillsAt));
+                new Resources(budget(backend.context()), logging(encoders), views::fillsAt));
         port = opened;
         portNumber = opened.port();
-        Runnable sweep = () -> opened.sweep(budgetBytes(backend.context()), views.written());
+        Runnable sweep = () -> opened.sweep(views.written());
         Future<?> unusedSweeps = timers.scheduleWithFixedDelay(
                 () -> logging(Runnable::run).execute(sweep), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         Future<?> unused =
@@ -169,10 +167,10 @@ public final class RunningEndpoint implements AutoCloseable {
         store.start();
     }
 
-    /** The node's heap is planned with this much for the requests and responses of clients. */
-    private static long budgetBytes(ServiceFront.Context context) {
+    /** A store that is no member of a cluster has no other port, and its limits never change. */
+    private static PortBudget budget(ServiceFront.Context context) {
         Limits limits = context.limits();
-        return Math.max(LEAST_BUDGET_BYTES, (long) limits.receivingBytes() + limits.outboundBytes());
+        return context instanceof PortBudget.Owner node ? node.portBudget() : new PortBudget(() -> limits);
     }
 
     public int port() {

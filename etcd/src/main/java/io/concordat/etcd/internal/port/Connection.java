@@ -1,6 +1,7 @@
 package io.concordat.etcd.internal.port;
 
-import io.concordat.etcd.internal.port.Budget.Use;
+import io.concordat.runtime.internal.PortBudget;
+import io.concordat.runtime.internal.PortBudget.Use;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -20,7 +21,7 @@ final class Connection extends ChannelDuplexHandler {
 
     final Channel channel;
     final Resources resources;
-    private final Budget.Account account;
+    private final PortBudget.Account account;
     private long buffered;
     private long inHeaders;
     private long lastRead = System.nanoTime();
@@ -28,7 +29,7 @@ final class Connection extends ChannelDuplexHandler {
     private boolean flushScheduled;
     private long lastSent = System.nanoTime();
 
-    private Connection(Channel channel, Resources resources, Budget.Account account) {
+    private Connection(Channel channel, Resources resources, PortBudget.Account account) {
         this.channel = channel;
         this.resources = resources;
         this.account = account;
@@ -36,7 +37,7 @@ final class Connection extends ChannelDuplexHandler {
 
     /** Null if there is no room for it. */
     static @Nullable Connection admit(Channel channel, Resources resources, boolean tls) {
-        Budget.Account account = resources.budget().new Account();
+        PortBudget.Account account = resources.budget().open();
         if (!account.take(Use.CONNECTIONS, tls ? TLS_BYTES : PLAIN_BYTES)) {
             return null;
         }

@@ -104,13 +104,11 @@ public final class EtcdPort implements AutoCloseable {
     /**
      * Ends the calls that keep memory from others. One thread calls it several times a second.
      *
-     * @param budgetBytes the present size of the budget
      * @param written the count that {@link Resources#fillsAt} refers to
      */
-    public void sweep(long budgetBytes, long written) {
-        resources.budget().resize(budgetBytes);
+    public void sweep(long written) {
         long refusals = resources.budget().refusals();
-        long allowance = budgetBytes / OLD_VIEWS_DIVISOR;
+        long allowance = resources.budget().size() / OLD_VIEWS_DIVISOR;
         // A visit to all calls is only worth it after the store has grown by some part of the allowance.
         if (refusals != sweptRefusals || written - sweptWritten > allowance / 8) {
             connections.evictLateCalls(written - allowance, refusals != sweptRefusals);

@@ -8,9 +8,10 @@ import io.concordat.etcd.internal.exchange.Call;
 import io.concordat.etcd.internal.exchange.Credentials;
 import io.concordat.etcd.internal.exchange.Receiver;
 import io.concordat.etcd.internal.exchange.Responder;
-import io.concordat.etcd.internal.port.Budget.Use;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
+import io.concordat.runtime.internal.PortBudget;
+import io.concordat.runtime.internal.PortBudget.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
@@ -41,7 +42,7 @@ abstract class Exchange implements Responder {
     final Inbox inbox;
     private final CallHeaders headers;
     private final EventLoop loop;
-    private final Budget.Account account;
+    private final PortBudget.Account account;
     private final Outbox outbox;
     private final AtomicBoolean pumpScheduled = new AtomicBoolean();
     private volatile boolean ended;
@@ -62,7 +63,7 @@ abstract class Exchange implements Responder {
         this.call = call;
         this.headers = headers;
         this.loop = connection.channel.eventLoop();
-        this.account = connection.resources.budget().new Account();
+        this.account = connection.resources.budget().open();
         this.inbox = new Inbox(account, call.request());
         this.outbox = new Outbox(account, this::frame);
     }

@@ -9,10 +9,11 @@ import com.google.protobuf.WireFormat;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
-import io.concordat.etcd.internal.port.Budget.Use;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.Requests;
+import io.concordat.runtime.internal.PortBudget;
+import io.concordat.runtime.internal.PortBudget.Use;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -36,7 +37,7 @@ final class Inbox {
     private static final int SMALL_BYTES = 32 << 10;
     private static final int MAX_DEPTH = 100;
 
-    private final Budget.Account account;
+    private final PortBudget.Account account;
     private final Message type;
     private final Deque<byte[]> waiting = new ArrayDeque<>(1);
     /** What the request that was handed out last has cost. */
@@ -44,7 +45,7 @@ final class Inbox {
 
     private long paid;
 
-    Inbox(Budget.Account account, Message type) {
+    Inbox(PortBudget.Account account, Message type) {
         this.account = account;
         this.type = type;
     }

@@ -4,7 +4,8 @@ import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.answer.Cursor;
 import io.concordat.etcd.internal.answer.Piece;
 import io.concordat.etcd.internal.answer.Slicer;
-import io.concordat.etcd.internal.port.Budget.Use;
+import io.concordat.runtime.internal.PortBudget;
+import io.concordat.runtime.internal.PortBudget.Use;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,14 +34,14 @@ final class Outbox {
      */
     private record Entry(Cursor<Answer> answers, boolean lazy, long weight, boolean paid, long expiry) {}
 
-    private final Budget.Account account;
+    private final PortBudget.Account account;
     private final Function<Answer, Piece> framing;
     private final Deque<Entry> entries = new ArrayDeque<>(1);
     private long backlog;
     private @Nullable Slicer current;
 
     /** {@code framing}: the bytes of one response in the protocol. */
-    Outbox(Budget.Account account, Function<Answer, Piece> framing) {
+    Outbox(PortBudget.Account account, Function<Answer, Piece> framing) {
         this.account = account;
         this.framing = framing;
     }

@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.port;
 
+import io.concordat.runtime.internal.PortBudget;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -10,4 +11,4 @@ import java.util.function.LongSupplier;
  * @param fillsAt the count of all bytes written to the store at which its present content and all later writes
  *     together would fill its quota
  */
-public record Resources(Budget budget, Executor encoders, LongSupplier fillsAt) {}
+public record Resources(PortBudget budget, Executor encoders, LongSupplier fillsAt) {}

@@ -2,9 +2,11 @@ package io.concordat.net.internal.client;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.WireCounters;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
+import io.concordat.net.internal.frame.NoRoomForFrame;
 import io.concordat.net.internal.frame.OutboundQueue;
 import io.concordat.net.internal.handshake.ServerHandshake;
 import io.concordat.net.internal.handshake.ServerHandshake.PortRole;
@@ -13,6 +15,7 @@ import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.PortBudget;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientReceiver;
@@ -29,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +44,15 @@ public final class ClientPort implements PortRole {
     /** Beyond limits.connections, so that clients cannot keep out the administrator who would raise that limit. */
     private static final int SPARE_FOR_ADMINISTRATORS = 8;
 
+    private static final RejectReason NO_ROOM_FOR_REQUEST = new RejectReason(
+            ErrorCode.BUSY, "the node has no room for a request of this size now; see limits.receiving-bytes");
+    private static final RejectReason NO_ROOM_FOR_REPLIES = new RejectReason(
+            ErrorCode.BUSY,
+            "too many replies wait to be read; see limits.connection-outbound-bytes and limits.outbound-bytes");
+
     private final Endpoint endpoint;
     private final ClientReceiver receiver;
+    private final PortBudget ofAllPorts;
     private final Budget outbound;
     private final Budget receiving;
     private final Map<Bytes, KeyUsage> keys = new TreeMap<>();
@@ -58,11 +70,21 @@ public final class ClientPort implements PortRole {
         }
     }
 
-    public ClientPort(Endpoint endpoint, ClientReceiver receiver) {
+    public ClientPort(Endpoint endpoint, ClientReceiver receiver, PortBudget ofAllPorts) {
         this.endpoint = endpoint;
         this.receiver = receiver;
         this.outbound = new Budget(endpoint.limits().outboundBytes());
         this.receiving = new Budget(endpoint.limits().receivingBytes());
+        this.ofAllPorts = ofAllPorts;
+        ofAllPorts.countNativePort(() -> outbound.taken() + receiving.taken());
+    }
+
+    /** Each direction gets its own limit, unless the other ports leave less. Any thread. */
+    private void fitBudgets() {
+        Limits limits = endpoint.limits();
+        long left = ofAllPorts.leftForNativePort();
+        outbound.resize(Math.min(limits.outboundBytes(), left - receiving.taken()));
+        receiving.resize(Math.min(limits.receivingBytes(), left - outbound.taken()));
     }
 
     @Override
@@ -118,8 +140,7 @@ public final class ClientPort implements PortRole {
 
     /** Applies a new epoch: its limits, and its keys to the open connections. */
     public synchronized void review() {
-        outbound.resize(endpoint.limits().outboundBytes());
-        receiving.resize(endpoint.limits().receivingBytes());
+        fitBudgets();
         for (ClientChannel client : clients) {
             RejectReason refusal = refusal(client.hello, client.key);
             if (refusal != null) {
@@ -190,6 +211,7 @@ public final class ClientPort implements PortRole {
     /** One client's connection, after the hello. */
     static final class ClientChannel extends ChannelInboundHandlerAdapter implements ClientConnection {
         private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
+        private static final long LINGER_SECONDS = 2;
 
         private static final Set<Frame.Kind> REQUESTS = Collections.unmodifiableSet(
                 EnumSet.of(Frame.Kind.BUNDLE, Frame.Kind.QUERY, Frame.Kind.STATUS, Frame.Kind.ADMIN, Frame.Kind.PROOF));
@@ -227,8 +249,12 @@ public final class ClientPort implements PortRole {
         public void send(Frame frame) {
             if (frame.length() > port.endpoint.limits().peerFrameBytes()) {
                 close("a " + frame.kind() + " of " + frame.length() + " bytes is longer than a client accepts");
-            } else if (!closing && !outbound.offer(frame)) {
-                cutOff(counters.slowReaders, "it does not read its replies");
+            } else if (!closing) {
+                port.fitBudgets();
+                if (!outbound.offer(frame)) {
+                    counters.slowReaders.increment();
+                    dismiss(NO_ROOM_FOR_REPLIES);
+                }
             }
         }
 
@@ -249,6 +275,18 @@ public final class ClientPort implements PortRole {
                 Endpoint.write(channel, refusal.toFrame());
                 close(refusal.message());
             });
+        }
+
+        /**
+         * The client is still sending. Closing now would reset the connection and lose the reason, so the decoder drops
+         * what arrives until the client has read the reason and closed.
+         */
+        private void refuseFrame() {
+            closing = true;
+            counters.noRoom.increment();
+            Endpoint.write(channel, NO_ROOM_FOR_REQUEST.toFrame());
+            Future<?> unused = channel.eventLoop()
+                    .schedule(() -> close(NO_ROOM_FOR_REQUEST.message()), LINGER_SECONDS, TimeUnit.SECONDS);
         }
 
         /** Closes the connection if neither side has made progress for {@code nanos}. Any thread. */
@@ -301,6 +339,12 @@ public final class ClientPort implements PortRole {
         }
 
         @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) {
+            port.fitBudgets();
+            ctx.fireChannelReadComplete();
+        }
+
+        @Override
         public void channelInactive(ChannelHandlerContext ctx) {
             closing = true;
             if (!reported) {
@@ -311,6 +355,10 @@ public final class ClientPort implements PortRole {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (cause instanceof NoRoomForFrame) {
+                refuseFrame();
+                return;
+            }
             if (cause instanceof MalformedException || cause instanceof DecoderException) {
                 counters.malformed.increment();
             } else if (!(cause instanceof IOException) && counters.mayLog()) {

@@ -95,7 +95,7 @@ public final class FrameCodec {
                 } else if (partialSince == WHOLE) {
                     partialSince = System.nanoTime();
                 }
-            } catch (MalformedException e) {
+            } catch (MalformedException | NoRoomForFrame e) {
                 end();
                 ctx.fireExceptionCaught(e);
             } finally {
@@ -116,11 +116,11 @@ public final class FrameCodec {
             release();
         }
 
-        private byte[] bodyOf(int length) throws MalformedException {
+        private byte[] bodyOf(int length) throws NoRoomForFrame {
             Budget from = held;
             if (from != null && length > COUNTED) {
                 if (!from.take(length - counted)) {
-                    throw new MalformedException("incomplete frames use the whole budget");
+                    throw new NoRoomForFrame();
                 }
                 counted = length;
             }
@@ -135,7 +135,7 @@ public final class FrameCodec {
             }
         }
 
-        private @Nullable Frame next(ByteBuf in) throws MalformedException {
+        private @Nullable Frame next(ByteBuf in) throws MalformedException, NoRoomForFrame {
             if (fixed.hasRemaining()) {
                 fixed.limit(Math.min(fixed.capacity(), fixed.position() + in.readableBytes()));
                 in.readBytes(fixed);
@@ -160,7 +160,7 @@ public final class FrameCodec {
             return bodyFilled < bodyLength ? null : finish(into);
         }
 
-        private void begin() throws MalformedException {
+        private void begin() throws MalformedException, NoRoomForFrame {
             if (fixed.getShort(0) != (short) Frame.MAGIC || fixed.get(2) != (byte) Frame.VERSION) {
                 throw new MalformedException("expected a frame of version " + Frame.VERSION + ", found other bytes");
             }

@@ -2,6 +2,7 @@ package io.concordat.node.internal.http;
 
 import io.concordat.error.internal.Causes;
 import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.PortBudget;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -34,7 +35,8 @@ final class HttpListener implements AutoCloseable {
     private final Set<Channel> open = new LinkedHashSet<>();
 
     /** {@code pages} gets the path of a request. */
-    HttpListener(InetSocketAddress address, Function<String, SingleRequest.Answer> pages) throws IOException {
+    HttpListener(InetSocketAddress address, PortBudget budget, Function<String, SingleRequest.Answer> pages)
+            throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channel(NioServerSocketChannel.class)
@@ -43,7 +45,7 @@ final class HttpListener implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         admit(channel);
-                        channel.pipeline().addLast(new HttpServerCodec(), new SingleRequest(pages));
+                        channel.pipeline().addLast(new HttpServerCodec(), new SingleRequest(pages, budget.open()));
                     }
                 })
                 .bind(address)

@@ -13,6 +13,7 @@ import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
+import io.concordat.runtime.internal.PortBudget;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -37,11 +38,12 @@ public final class HttpPort implements AutoCloseable {
     private final MeterRegistry registry = prometheus.registry();
     private final JvmGcMetrics garbage = new JvmGcMetrics();
 
-    private HttpPort(InetSocketAddress address, HostedNode node, NodeDirectory directory) throws IOException {
+    private HttpPort(InetSocketAddress address, HostedNode node, NodeDirectory directory, PortBudget budget)
+            throws IOException {
         long reserve = ConfigKeys.bytes(directory.own().settings(), "disk.reserve");
         this.statusPage =
                 new StatusPage(node, () -> DiskSpace.of(directory.home().resolve(NodeFile.DATA), reserve));
-        this.server = new HttpListener(address, path -> page(path, node));
+        this.server = new HttpListener(address, budget, path -> page(path, node));
         statusPage.start();
         new NodeMetrics(node).bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
@@ -50,7 +52,8 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /** Null unless {@code http.enabled} is set. Throws {@link StartRefused} when the port is taken. */
-    public static @Nullable HttpPort open(HostedNode node, NodeDirectory directory, int peerPort) throws StartRefused {
+    public static @Nullable HttpPort open(HostedNode node, NodeDirectory directory, int peerPort, PortBudget budget)
+            throws StartRefused {
         Settings settings = directory.own().settings();
         if (!settings.flag("http.enabled", false)) {
             return null;
@@ -59,7 +62,7 @@ public final class HttpPort implements AutoCloseable {
         String host = ConfigKeys.text(settings, "http.listen");
         int port = NodeDirectory.httpPort(peerPort);
         try {
-            return new HttpPort(new InetSocketAddress(host, port), node, directory);
+            return new HttpPort(new InetSocketAddress(host, port), node, directory, budget);
         } catch (IOException e) {
             // A supervisor should try again: at boot, the address may come later than the node.
             throw new StartRefused(

@@ -1,5 +1,6 @@
 package io.concordat.node.internal.http;
 
+import io.concordat.runtime.internal.PortBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -34,7 +35,11 @@ final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
     private static final String OWN_FILES_ONLY = "default-src 'none'; script-src 'self'; style-src 'self';"
             + " connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'";
 
+    /** The number of connections bounds answers up to this size, so a probe is never refused. */
+    private static final int SMALL_BYTES = 16 << 10;
+
     private final Function<String, Answer> pages;
+    private final PortBudget.Account account;
     private @Nullable Future<?> deadline;
     private @Nullable HttpRequest request;
     private boolean answered;
@@ -45,9 +50,10 @@ final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    SingleRequest(Function<String, Answer> pages) {
+    SingleRequest(Function<String, Answer> pages, PortBudget.Account account) {
         super(HttpObject.class);
         this.pages = pages;
+        this.account = account;
     }
 
     @Override
@@ -58,6 +64,7 @@ final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         cancelDeadline();
+        account.close();
     }
 
     private void closeAfter(ChannelHandlerContext ctx, int seconds) {
@@ -104,10 +111,15 @@ final class SingleRequest extends SimpleChannelInboundHandler<HttpObject> {
 
     /** The codec leaves out the body of an answer to HEAD. */
     private void send(ChannelHandlerContext ctx, Answer answer) {
+        byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+        // One page passes in any case, because an overloaded node is the one whose metrics matter.
+        if (body.length > SMALL_BYTES && !account.takeIfFirstOrFitting(PortBudget.Use.PAGES, body.length)) {
+            send(ctx, Answer.text(503, "too many answers wait to be read; try again later"));
+            return;
+        }
         answered = true;
         ctx.channel().config().setAutoRead(false);
         closeAfter(ctx, ANSWER_SECONDS);
-        byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(body));
         response.headers()

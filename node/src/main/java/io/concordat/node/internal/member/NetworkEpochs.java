@@ -53,7 +53,7 @@ public final class NetworkEpochs extends NodeEpochs {
                 directory.epochs().first().tls());
         this.directory = directory;
         this.transport = (NettyTransport) parts.transport();
-        this.fronts = new ServiceFronts(directory.home(), parts.own());
+        this.fronts = new ServiceFronts(directory.home(), parts.own(), transport.budget());
         this.data = data;
         this.customizer = customizer;
         this.listening = directory.self(known());

@@ -13,6 +13,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.node.internal.process.NodeShutdown;
+import io.concordat.runtime.internal.PortBudget;
 import io.concordat.services.ServiceCatalog;
 import io.concordat.services.Services;
 import java.net.InetSocketAddress;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceFronts implements AutoCloseable {
     private final Path home;
     private final Settings own;
+    private final PortBudget budget;
     private final Map<Mount, Optional<ServiceFront>> known = new ConcurrentHashMap<>();
     private final Map<Mount, AutoCloseable> running = new HashMap<>();
     /** By the name of the group; null until the node runs. */
@@ -44,9 +46,10 @@ public final class ServiceFronts implements AutoCloseable {
 
     private record Mount(String group, String service) {}
 
-    ServiceFronts(Path home, Settings own) {
+    ServiceFronts(Path home, Settings own, PortBudget budget) {
         this.home = home;
         this.own = own;
+        this.budget = budget;
     }
 
     /** Shows the new machines of a group to their fronts. Returns {@code services}. */
@@ -126,7 +129,7 @@ public final class ServiceFronts implements AutoCloseable {
 
     private record Around(
             Node node, String group, Supplier<ClusterFile> file, IntPredicate voters, ServiceFronts fronts)
-            implements ServiceFront.Context {
+            implements ServiceFront.Context, PortBudget.Owner {
         Around with(ClusterFile.NodeEntry moved) {
             ClusterFile now = file.get();
             List<ClusterFile.NodeEntry> nodes = now.nodes().stream()
@@ -159,6 +162,11 @@ public final class ServiceFronts implements AutoCloseable {
         @Override
         public boolean votes(int member) {
             return voters.test(member);
+        }
+
+        @Override
+        public PortBudget portBudget() {
+            return fronts.budget;
         }
 
         @Override

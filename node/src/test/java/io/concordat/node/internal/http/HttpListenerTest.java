@@ -2,7 +2,9 @@ package io.concordat.node.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.config.Limits;
 import io.concordat.node.PortAllocator;
+import io.concordat.runtime.internal.PortBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,17 +18,21 @@ import org.junit.jupiter.api.Test;
 
 /** The HTTP port keeps limits of its own. */
 class HttpListenerTest {
+    /** More than a socket takes, and more than the share of pages in the budget. */
+    private static final int LARGE_BYTES = 16 << 20;
+
     private final InetSocketAddress address =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), PortAllocator.freeRun(1));
+    private final PortBudget budget = new PortBudget(() -> Limits.DEFAULTS);
     private final HttpListener listener;
     private final Thread creator = Thread.currentThread();
     private final CompletableFuture<Thread> server = new CompletableFuture<>();
     private final List<Socket> sockets = new ArrayList<>();
 
     HttpListenerTest() throws IOException {
-        listener = new HttpListener(address, path -> {
+        listener = new HttpListener(address, budget, path -> {
             server.complete(Thread.currentThread());
-            return SingleRequest.Answer.text(200, path);
+            return SingleRequest.Answer.text(200, path.equals("/large") ? "x".repeat(LARGE_BYTES) : path);
         });
     }
 
@@ -69,6 +75,23 @@ class HttpListenerTest {
         }
         assertThat(ask("GET /livez HTTP/1.1")).startsWith("HTTP/1.1 200");
         assertThat(sockets.get(0).getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void anUnreadPageCountsAndRefusesTheNextLargeOneButNoProbe() throws IOException {
+        Socket unread = connect();
+        unread.getOutputStream().write("GET /large HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        assertThat(unread.getInputStream().readNBytes(12))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("HTTP/1.1 200");
+        assertThat(budget.used()).isGreaterThan(LARGE_BYTES);
+        assertThat(ask("GET /large HTTP/1.1")).startsWith("HTTP/1.1 503").contains("too many answers wait");
+        assertThat(ask("GET /livez HTTP/1.1")).startsWith("HTTP/1.1 200");
+
+        assertThat(unread.getInputStream().readAllBytes().length).isGreaterThan(LARGE_BYTES);
+        // The port has one thread, which has seen the end of that connection before it answers this one.
+        ask("GET /livez HTTP/1.1");
+        assertThat(budget.used()).isZero();
     }
 
     @Test
