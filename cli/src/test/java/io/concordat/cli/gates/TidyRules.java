@@ -24,6 +24,8 @@ final class TidyRules {
     static final int LINE_WIDTH = 120;
     private static final List<String> SUFFIXES =
             List.of("Impl", "Manager", "Helper", "Util", "Utils", "Support", "Base");
+    /** Methods with more parameters that a library declares: Netty's {@code Http2FrameListener}. */
+    private static final List<String> DICTATED = List.of("onHeadersRead");
     // Written in halves, so that this file does not break its own rules.
     private static final List<String> NOWHERE = List.of("TO" + "DO", "FIX" + "ME", "@Dis" + "abled", "XX" + "X:");
     private static final List<String> MACHINE = List.of("/wo" + "rk/", "/ro" + "ot/", "/ho" + "me/");
@@ -123,17 +125,18 @@ final class TidyRules {
             if (parameters > PARAMETERS
                     && !name.contains("src/test/")
                     && !isCompactConstructor(tree)
-                    && !overrides(tree)) {
+                    && !isDictated(tree)) {
                 found.add(name + ": method " + tree.getName() + " has " + parameters + " parameters, at most "
                         + PARAMETERS);
             }
             return super.visitMethod(tree, nothing);
         }
 
-        /** Its parameters are counted where they are declared, unless a library dictates them. */
-        private static boolean overrides(MethodTree tree) {
-            return tree.getModifiers().getAnnotations().stream()
-                    .anyMatch(each -> each.getAnnotationType().toString().equals("Override"));
+        private static boolean isDictated(MethodTree tree) {
+            return DICTATED.contains(tree.getName().toString())
+                    && tree.getModifiers().getAnnotations().stream()
+                            .anyMatch(
+                                    each -> each.getAnnotationType().toString().equals("Override"));
         }
 
         /** Its parameters are the components of the record, so they precede it in the source. */

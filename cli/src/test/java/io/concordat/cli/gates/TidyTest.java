@@ -47,6 +47,17 @@ class TidyTest {
         assertThat(TidyRules.check("A.java", "class A { A" + six + " {} }")).hasSize(1);
     }
 
+    @Test
+    void onlyALibraryExcusesTheParametersOfAnOverridingMethod() {
+        String six = "(int a, int b, int c, int d, int e, int f) {} }";
+        assertThat(TidyRules.check("A.java", "class A { @Override void onHeadersRead" + six))
+                .isEmpty();
+        assertThat(TidyRules.check("A.java", "class A { void onHeadersRead" + six))
+                .hasSize(1);
+        assertThat(TidyRules.check("A.java", "class A { @Override void own" + six))
+                .hasSize(1);
+    }
+
     static Stream<Arguments> untidy() {
         return Stream.of(
                 Arguments.of("A.java", "// " + "x".repeat(120) + "\n", "columns"),
