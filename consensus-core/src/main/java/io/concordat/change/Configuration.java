@@ -5,13 +5,13 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.ConfigurationEntries;
 import io.concordat.change.internal.RightsTable;
 import io.concordat.change.internal.RightsTable.Grant;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,12 +31,6 @@ public final class Configuration {
 
     private static final int FORMAT = 1;
     private static final Bytes DOMAIN = Bytes.utf8("concordat/configuration/1\n");
-
-    /**
-     * The encoding holds the rights among the settings, under this name. Clients of release 0.3 follow the changes of a
-     * cluster, and can read no other format, but they keep settings that they do not know.
-     */
-    private static final String RIGHTS = "clients.rights";
 
     private final Content content;
     private final Bytes encoded;
@@ -65,9 +59,6 @@ public final class Configuration {
                     "the client", clients.stream().map(EnrolledClient::name).filter(n -> !n.isEmpty()));
             Fields.requireDistinct("the group number", groups.stream().map(GroupDefinition::id));
             Fields.requireDistinct("the group", groups.stream().map(GroupDefinition::name));
-            if (settings.values().containsKey(RIGHTS)) {
-                throw new IllegalArgumentException(RIGHTS + " is no setting");
-            }
             if (epoch < 0 || revision < 1) {
                 throw new IllegalArgumentException("epoch " + epoch + " with engine revision " + revision);
             }
@@ -76,10 +67,7 @@ public final class Configuration {
 
     private Configuration(Content content) {
         this.content = content;
-        TreeMap<String, String> entries = new TreeMap<>(content.settings.values());
-        if (!content.rights.isEmpty()) {
-            entries.put(RIGHTS, content.rights.encode());
-        }
+        SortedMap<String, String> entries = new ConfigurationEntries(content.settings, content.rights).encode();
         ByteWriter out = new ByteWriter(2_048)
                 .u8(FORMAT)
                 .u64(content.epoch)
@@ -305,10 +293,9 @@ public final class Configuration {
             Roster roster = Roster.decode(in);
             List<EnrolledClient> clients = in.list(36, EnrolledClient::decode);
             List<GroupDefinition> groups = in.list(24, GroupDefinition::decode);
-            SortedMap<String, String> entries = entries(in);
-            RightsTable rights = RightsTable.decode(Objects.requireNonNullElse(entries.remove(RIGHTS), ""));
-            Configuration decoded = new Configuration(
-                    new Content(epoch, revision, lastNode, roster, clients, groups, new Settings(entries), rights));
+            ConfigurationEntries entries = ConfigurationEntries.decode(entries(in));
+            Configuration decoded = new Configuration(new Content(
+                    epoch, revision, lastNode, roster, clients, groups, entries.settings(), entries.rights()));
             if (!decoded.encoded.equals(encoded)) {
                 throw new MalformedException("a configuration that is not in its canonical encoding");
             }

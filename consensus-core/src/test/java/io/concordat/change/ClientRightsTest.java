@@ -48,6 +48,11 @@ class ClientRightsTest {
     }
 
     @Test
+    void noSettingCanChangeTheRights() {
+        assertThatThrownBy(() -> restricted.withSetting("clients.rights", "")).hasMessageContaining("is no setting");
+    }
+
+    @Test
     void rightsWaitForTheUpgrade() {
         assertThat(ChangeRules.violation(first, restricted)).isNull();
         assertThat(ChangeRules.violation(first.withRevision(3), restricted.withRevision(3)))
