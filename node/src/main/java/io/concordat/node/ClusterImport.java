@@ -6,23 +6,21 @@ import io.concordat.engine.internal.restore.SavedStates;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.EpochsFile;
 import io.concordat.files.InputFile;
-import io.concordat.files.NodeFile;
 import io.concordat.files.OutputDirectory;
-import io.concordat.net.SecretFile;
-import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.ServiceDump;
 import io.concordat.node.internal.restore.SuccessorCluster;
-import io.concordat.storage.DurableFiles;
+import io.concordat.node.internal.restore.SuccessorDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -77,7 +75,12 @@ public final class ClusterImport {
             Configuration wanted = dump.configuration(planned);
             SavedStates states = dump.read(wanted);
             SuccessorCluster cluster = new SuccessorCluster(wanted, floor, null);
-            return OutputDirectory.fill(layout.directory(), () -> write(cluster, states, draft, layout));
+            SuccessorDirectory files = filesOf(draft, layout.nodes());
+            return OutputDirectory.fill(layout.directory(), () -> {
+                ClusterInit.requireNew(layout.directory());
+                files.write(layout.directory(), cluster, states);
+                return cluster.result(new TreeMap<>(Map.of("main", 1L)));
+            });
         } finally {
             try (Stream<Path> all = Files.walk(draft)) {
                 all.sorted(Comparator.reverseOrder())
@@ -86,30 +89,21 @@ public final class ClusterImport {
         }
     }
 
-    private static RestoredCluster write(SuccessorCluster cluster, SavedStates states, Path draft, ClusterInit layout)
-            throws IOException {
-        Path directory = layout.directory();
-        ClusterInit.requireNew(directory);
-        EpochsFile.write(directory, cluster.write(node -> directory.resolve(home(node)), states));
-        for (String name : List.of(ClientFile.NAME, ClientFile.ADMIN)) {
-            SecretFile.create(directory.resolve(name), Files.readString(draft.resolve(name)));
+    private static SuccessorDirectory filesOf(Path draft, int nodes) throws IOException {
+        List<Path> clientFiles = new ArrayList<>(List.of(Path.of(ClientFile.NAME), Path.of(ClientFile.ADMIN)));
+        List<Path> nodeFiles = new ArrayList<>();
+        for (int node = 1; node <= nodes; node++) {
+            clientFiles.add(SuccessorDirectory.clientFile(node));
+            nodeFiles.add(SuccessorDirectory.nodeFile(node));
         }
-        for (int node = 1; node <= layout.nodes(); node++) {
-            Path client = home(node).resolve(ClientFile.NAME);
-            SecretFile.create(directory.resolve(client), Files.readString(draft.resolve(client)));
-        }
-        // No node starts without node.toml, and no command without cluster.toml. So they come last.
-        NewHome.sync(directory);
-        for (int node = 1; node <= layout.nodes(); node++) {
-            Path own = home(node).resolve(NodeFile.NAME);
-            DurableFiles.replace(directory.resolve(own), Files.readString(draft.resolve(own)));
-        }
-        DurableFiles.replace(
-                directory.resolve(ClusterFile.NAME), cluster.first().write());
-        return cluster.result(new TreeMap<>(Map.of("main", 1L)));
+        return new SuccessorDirectory(texts(draft, clientFiles), texts(draft, nodeFiles));
     }
 
-    private static Path home(int node) {
-        return Path.of("node-" + node);
+    private static SortedMap<Path, String> texts(Path directory, List<Path> files) throws IOException {
+        SortedMap<Path, String> texts = new TreeMap<>();
+        for (Path file : files) {
+            texts.put(file, Files.readString(directory.resolve(file)));
+        }
+        return texts;
     }
 }

@@ -21,27 +21,23 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
-import io.concordat.files.EpochsFile;
 import io.concordat.files.HeapBudget;
 import io.concordat.files.HostAddress;
 import io.concordat.files.NodeFile;
 import io.concordat.files.OutputDirectory;
 import io.concordat.net.Ed25519Key;
-import io.concordat.net.SecretFile;
 import io.concordat.node.internal.code.ConfigurationChecks;
-import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.FloorChoice;
 import io.concordat.node.internal.restore.SuccessorCluster;
+import io.concordat.node.internal.restore.SuccessorDirectory;
 import io.concordat.remote.Backup;
-import io.concordat.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -162,15 +158,14 @@ public final class ClusterRestore {
             HeapBudget.check(wanted.settings(), wanted.groups().size(), ConfigKeys.bytes(own, "jvm.heap"));
             ConfigurationChecks.ofFrames(frames(wanted), frames(saved));
 
-            SortedMap<Path, ClientFile> clients = clients(directory, layout.nodes());
+            SortedMap<Path, ClientFile> clients = clients(layout.nodes());
             List<EnrolledClient> enrolled = new ArrayList<>(wanted.clients());
             clients.values()
                     .forEach(each ->
                             enrolled.add(new EnrolledClient("", each.key().publicKey(), each.admin())));
             Configuration keyed = wanted.withClients(enrolled);
             for (ClusterMember member : wanted.roster().members()) {
-                ClientFile program = Objects.requireNonNull(
-                        clients.get(home(directory, member.node()).resolve(ClientFile.NAME)));
+                ClientFile program = Objects.requireNonNull(clients.get(SuccessorDirectory.clientFile(member.node())));
                 keyed = MemberKeys.assigned(keyed, member, program.key().publicKey());
             }
             SuccessorCluster cluster =
@@ -179,14 +174,11 @@ public final class ClusterRestore {
 
             return OutputDirectory.fill(directory, () -> {
                 ClusterInit.requireNew(directory);
-                EpochHistory history = cluster.write(
-                        node -> home(directory, node),
-                        group -> fitting(snapshots.of(group).load(), group.name(), saved, wanted));
-                for (Map.Entry<Path, ClientFile> client : clients.entrySet()) {
-                    SecretFile.create(client.getKey(), client.getValue().write());
-                }
-                EpochsFile.write(directory, history);
-                publish(directory, cluster.first(), own);
+                files(clients, cluster.first(), own)
+                        .write(
+                                directory,
+                                cluster,
+                                group -> fitting(snapshots.of(group).load(), group.name(), saved, wanted));
                 return cluster.result(indexes);
             });
         }
@@ -208,16 +200,15 @@ public final class ClusterRestore {
         return state;
     }
 
-    /** No node starts without {@code node.toml}, and no command without {@code cluster.toml}. So they come last. */
-    private static void publish(Path directory, ClusterFile cluster, Settings own) throws IOException {
-        NewHome.sync(directory);
+    private static SuccessorDirectory files(SortedMap<Path, ClientFile> clients, ClusterFile cluster, Settings own) {
+        SortedMap<Path, String> clientFiles = new TreeMap<>();
+        clients.forEach((path, client) -> clientFiles.put(path, client.write()));
+        SortedMap<Path, String> nodeFiles = new TreeMap<>();
         for (ClusterMember member : cluster.roster().members()) {
             String title = member.name().isEmpty() ? "" : "# The member " + member.name() + ".\n";
-            DurableFiles.replace(
-                    home(directory, member.node()).resolve(NodeFile.NAME),
-                    title + new NodeFile(member.node(), own).write());
+            nodeFiles.put(SuccessorDirectory.nodeFile(member.node()), title + new NodeFile(member.node(), own).write());
         }
-        DurableFiles.replace(directory.resolve(ClusterFile.NAME), cluster.write());
+        return new SuccessorDirectory(clientFiles, nodeFiles);
     }
 
     /** What {@code init} would make of the options, which it checks. */
@@ -277,13 +268,13 @@ public final class ClusterRestore {
     }
 
     /** A backup holds no private key, so the identities that {@code init} writes are drawn anew. */
-    private static SortedMap<Path, ClientFile> clients(Path directory, int nodes) {
+    private static SortedMap<Path, ClientFile> clients(int nodes) {
         SecureRandom random = new SecureRandom();
         SortedMap<Path, ClientFile> all = new TreeMap<>();
-        all.put(directory.resolve(ClientFile.ADMIN), new ClientFile(Ed25519Key.generate(random), true));
-        all.put(directory.resolve(ClientFile.NAME), new ClientFile(Ed25519Key.generate(random), false));
+        all.put(Path.of(ClientFile.ADMIN), new ClientFile(Ed25519Key.generate(random), true));
+        all.put(Path.of(ClientFile.NAME), new ClientFile(Ed25519Key.generate(random), false));
         for (int node = 1; node <= nodes; node++) {
-            all.put(home(directory, node).resolve(ClientFile.NAME), new ClientFile(Ed25519Key.generate(random), false));
+            all.put(SuccessorDirectory.clientFile(node), new ClientFile(Ed25519Key.generate(random), false));
         }
         return all;
     }
@@ -294,9 +285,5 @@ public final class ClusterRestore {
                 && head.history().into(1).handover().ready().isEmpty();
         return new FloorChoice(clock.instant(), leastFloor, warnings)
                 .afterBackup(RestoreFloor.of(head.configuration().settings()), restored, head.taken());
-    }
-
-    private static Path home(Path directory, int node) {
-        return directory.resolve("node-" + node);
     }
 }
