@@ -46,16 +46,17 @@ public final class ClientOptions {
     @Option(
             names = "--cluster",
             paramLabel = "DIR",
-            description = "The cluster's directory (else CONCORDAT_CLUSTER, else the nearest one upward).")
+            description = "The cluster's directory (default: CONCORDAT_CLUSTER, or else the nearest directory"
+                    + " upward that has a cluster.toml).")
     private @Nullable Path cluster;
 
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "The group (default main; commands for operators cover all groups).")
+            description = "The group to use (default main; commands for operators cover all groups by default).")
     private @Nullable String group;
 
-    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to try (default 5s).")
+    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to keep trying (default 5s).")
     private Duration timeout = Duration.ofSeconds(5);
 
     private boolean admin;
@@ -209,7 +210,7 @@ public final class ClientOptions {
         // If it is unknown whether the file exists, reading it names the cause.
         if (Files.notExists(directory.resolve(ClusterFile.NAME))) {
             throw CommandFailed.usage(
-                    origin + " names " + directory + ", which holds no cluster.toml",
+                    origin + " names " + directory + ", which contains no cluster.toml",
                     "a directory written by `concordat init`");
         }
         return directory;

@@ -65,9 +65,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = {
             "A deterministic state machine, replicated over several nodes with Raft or PBFT.",
             "",
-            "A cluster is a directory that `init` writes. Commands find it through --cluster DIR, else"
-                    + " CONCORDAT_CLUSTER, else the nearest directory upward with a cluster.toml. Results go to"
-                    + " stdout, everything else to stderr; every command takes `-o json`.",
+            "A cluster is a directory that `init` writes. Commands take it from --cluster DIR, or else"
+                    + " from CONCORDAT_CLUSTER. Without either, they search upward for a cluster.toml. Results go to"
+                    + " stdout, and everything else goes to stderr. Every command accepts `-o json`.",
             ""
         },
         synopsisSubcommandLabel = "COMMAND",
@@ -103,14 +103,16 @@ public final class Main implements Runnable {
               concordat sim --seeds 1..100     the same code under simulated faults
               concordat cluster down c         stop them;  --help: everything else""";
 
-    @Option(names = "--version", description = "Print the release, and the engine revisions and services that it has.")
+    @Option(
+            names = "--version",
+            description = "Print the release, with the engine revisions and services that it contains.")
     private boolean version;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             scope = CommandLine.ScopeType.INHERIT,
-            description = "Explain a command.")
+            description = "Show this help.")
     private boolean help;
 
     @Mixin

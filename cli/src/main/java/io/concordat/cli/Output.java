@@ -37,7 +37,7 @@ public final class Output {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "text|json",
-            description = "How results are written: ${COMPLETION-CANDIDATES} (default text).")
+            description = "The format of the results: ${COMPLETION-CANDIDATES} (default text).")
     private Form form = Form.text;
 
     private boolean besideData;

@@ -24,7 +24,8 @@ import picocli.CommandLine.TypeConversionException;
 /** Measures speed, and checks that nothing is lost. */
 @Command(
         name = "bench",
-        description = "Load the cluster from this process; print what it did, and that nothing is lost.",
+        description = "Put the cluster under load from this process, print throughput and latency, and check"
+                + " that no write was lost.",
         footer = {
             "",
             "Examples:",
@@ -40,7 +41,7 @@ public final class BenchCommand extends ClientCommand {
     /** Between two points, so that the queues are empty again. */
     private static final Duration SETTLING = Duration.ofSeconds(1);
 
-    @Option(names = "--service", paramLabel = "NAME", description = "counter, read, lock or limiter.")
+    @Option(names = "--service", paramLabel = "NAME", description = "What to measure: counter, read, lock or limiter.")
     private String service = "counter";
 
     @Option(
@@ -48,42 +49,44 @@ public final class BenchCommand extends ClientCommand {
             defaultValue = "64",
             split = ",",
             paramLabel = "N[,N...]",
-            description = "Operations in flight, over all sessions. Several points are measured one after the other,"
-                    + " after one warm-up, and print a result each.")
+            description = "The number of operations in flight, over all sessions. Several numbers are measured"
+                    + " one after another, after a single warm-up, and each prints its own result.")
     private List<Integer> outstanding = List.of(64);
 
-    @Option(names = "--sessions", paramLabel = "N", description = "Sessions (default 1).")
+    @Option(names = "--sessions", paramLabel = "N", description = "The number of sessions (default 1).")
     private int sessions = 1;
 
     @Option(
             names = "--payload",
             paramLabel = "BYTES",
             converter = Size.class,
-            description = "Carried by each command (default 16).")
+            description = "The bytes that each command carries (default 16).")
     private int payload = 16;
 
     @Option(
             names = "--keys",
             paramLabel = "K",
-            description = "Counters or locks used (default 64; of locks one per operation in flight).")
+            description = "The number of counters or locks to use (default 64 counters, or one lock per"
+                    + " operation in flight).")
     private @Nullable Integer keys;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description = "Clients that share the sessions, each with connections of its own (default 1).")
+            description =
+                    "The number of clients that share the sessions. Each has its own connections (default" + " 1).")
     private int clients = 1;
 
-    @Option(names = "--warmup", paramLabel = "TIME", description = "Before measuring (default 15s).")
+    @Option(names = "--warmup", paramLabel = "TIME", description = "How long to run before measuring (default 15s).")
     private Duration warmup = Duration.ofSeconds(15);
 
-    @Option(names = "--duration", paramLabel = "TIME", description = "Measured (default 15s).")
+    @Option(names = "--duration", paramLabel = "TIME", description = "How long to measure (default 15s).")
     private Duration duration = Duration.ofSeconds(15);
 
     @Option(
             names = "--until",
             paramLabel = "FILE",
-            description = "Stop measuring early, as soon as this file exists. Not for the limiter.")
+            description = "Stop measuring early, as soon as this file exists. Not supported for the limiter.")
     private @Nullable Path until;
 
     @Option(
@@ -92,18 +95,23 @@ public final class BenchCommand extends ClientCommand {
             description = "Open loop: operations per second, whether or not the cluster keeps up.")
     private double rate = 0;
 
-    @Option(names = "--held", paramLabel = "N", description = "Locks held by another session meanwhile.")
+    @Option(
+            names = "--held",
+            paramLabel = "N",
+            description = "The number of locks that another session holds during the run.")
     private int held = 0;
 
-    @Option(names = "--waiters", paramLabel = "N", description = "Owners that wait for some of these.")
+    @Option(
+            names = "--waiters",
+            paramLabel = "N",
+            description = "The number of owners that wait for some of the locks of --held.")
     private int waiters = 0;
 
     @Option(
             names = "--wait-for-room",
             paramLabel = "TIME",
-            description =
-                    "Open loop: how long a due operation waits while N are in flight, then counts as busy (default"
-                            + " 1s).")
+            description = "Open loop: how long an operation may wait for room within --outstanding before it"
+                    + " counts as busy (default 1s).")
     private Duration waitForRoom = Duration.ofSeconds(1);
 
     @Override
@@ -124,7 +132,7 @@ public final class BenchCommand extends ClientCommand {
                 || waiters < 0
                 || waiters > held) {
             throw CommandFailed.usage(
-                    "these numbers make no bench",
+                    "the benchmark cannot run with these numbers",
                     "1 or more of each, no more sessions than outstanding, no more clients than sessions");
         }
         if (duration.isZero()) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 /** Measures what this machine can do at best. The statistics of a benchmark mean little without these. */
 @Command(
         name = "yardstick",
-        description = "Measure what this machine can do at best: sync, signature, round trip.",
+        description = "Measure this machine's best times for a disk sync, a signature and a round trip.",
         footer = {"", "Example:", "  concordat yardstick -o json"})
 public final class YardstickCommand extends ResultCommand {
     private static final int ROUNDS = 400;
@@ -34,7 +34,7 @@ public final class YardstickCommand extends ResultCommand {
     @Option(
             names = "--directory",
             paramLabel = "DIR",
-            description = "On the disk to measure (default: temporary files).")
+            description = "A directory on the disk to measure (default: the directory for temporary files).")
     private @Nullable Path directory;
 
     @Override
@@ -102,7 +102,7 @@ public final class YardstickCommand extends ResultCommand {
                 return median(() -> {
                     socket.getOutputStream().write(one);
                     if (socket.getInputStream().read() < 0) {
-                        throw new IOException("the echo hung up");
+                        throw new IOException("the echo server closed the connection");
                     }
                 });
             }

@@ -16,13 +16,13 @@ final class AddressOptions {
     private static final int PORTS_PER_NODE = 10;
     private static final int HIGHEST_BASE_PORT = 65_532;
 
-    @Option(names = "--host", required = true, paramLabel = "H", description = "Its host, or HOST:PORT.")
+    @Option(names = "--host", required = true, paramLabel = "H", description = "The member's host, or HOST:PORT.")
     private String host = "";
 
     @Option(
             names = "--base-port",
             paramLabel = "P",
-            description = "Its port for peers. Clients use P+1, HTTP P+2, etcd clients P+3.")
+            description = "The member's port for peers. Clients use P+1, HTTP uses P+2, and etcd clients use" + " P+3.")
     private @Nullable Integer basePort;
 
     /** @param usualPort for a host, if no port was given */

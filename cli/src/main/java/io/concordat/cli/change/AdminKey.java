@@ -36,14 +36,14 @@ final class AdminKey {
                 && others.stream().allMatch(revoked)
                 && PeerDirectory.holds(file)
                 && !isOfSecret(present)) {
-            throw atRisk("lies among the files that commands can fetch again, and may be deleted with them");
+            throw atRisk("is among the cached files that commands can fetch again, and may be deleted with them");
         }
     }
 
     /** Before a change after which the directory of {@code node} is deleted. */
     void beforeRemoving(Configuration present, int node) {
         if (others(present.clients()).isEmpty() && !isOfSecret(present) && enclosingNode() == node) {
-            throw atRisk("lies in the directory of node " + node + ", which is of no use afterwards");
+            throw atRisk("is in the directory of node " + node + ", which will no longer be used");
         }
     }
 

@@ -26,14 +26,14 @@ public final class ChangeOptions {
     @Option(
             names = "--cluster",
             paramLabel = "DIR",
-            description = "The cluster's directory, with admin.toml (else CONCORDAT_CLUSTER, else the nearest one"
-                    + " upward).")
+            description = "The cluster's directory, with admin.toml (default: CONCORDAT_CLUSTER, or else the"
+                    + " nearest directory upward that has a cluster.toml).")
     private @Nullable Path cluster;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "How long to try (default 30s, and longer while a member is catching up).")
+            description = "How long to keep trying (default 30s, and longer while a member is catching up).")
     private @Nullable Duration timeout;
 
     @Mixin

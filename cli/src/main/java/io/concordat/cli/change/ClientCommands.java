@@ -49,27 +49,29 @@ public final class ClientCommands {
 
     @Command(
             name = "add",
-            description = "Draw a key and enrol it. Writes a directory with the client file (client.toml or"
-                    + " admin.toml), cluster.toml and epochs: all that a client needs. With --read or --write"
-                    + " the key has only those rights.")
+            description = "Generate a key and enrol it. The command writes a directory with everything that a"
+                    + " client needs: client.toml or admin.toml, cluster.toml and epochs. With --read or"
+                    + " --write, the key has only those rights.")
     void add(
             @Option(
                             names = "--name",
                             paramLabel = "N",
-                            description = "Letters, digits, . _ - @ (default: from the key).")
+                            description = "The client's name, of letters, digits and . _ - @ (default: derived"
+                                    + " from the key).")
                     @Nullable
                     String chosen,
             @Option(
                             names = "--role",
                             paramLabel = "client|admin",
                             defaultValue = "client",
-                            description = "Default client.")
+                            description = "The role of the key (default client).")
                     Role role,
             @Option(
                             names = "--out",
                             paramLabel = "DIR",
-                            description = "New or empty (default clients/NAME in the cluster's directory). An"
-                                    + " administrator that is added with a secret needs it.")
+                            description = "A new or empty directory for the files (default clients/NAME in the"
+                                    + " cluster's directory). Required when you add an administrator with a"
+                                    + " secret.")
                     @Nullable
                     Path out,
             @Mixin RightOptions rights,
@@ -116,8 +118,9 @@ public final class ClientCommands {
 
     @Command(
             name = "grant",
-            description = "Give a key rights. From its first right on, it can do nothing else. A right replaces one for"
-                    + " the same prefix, so --read takes writing away.")
+            description = "Give rights to a key. Once a key has any right, it may do only what its rights allow."
+                    + " A new right replaces an earlier right for the same prefix, so --read takes away the"
+                    + " right to write.")
     void grant(
             @Parameters(paramLabel = "NAME|KEY") String client,
             @Mixin RightOptions rights,
@@ -137,12 +140,16 @@ public final class ClientCommands {
 
     @Command(
             name = "withdraw",
-            description =
-                    "Take rights from a key, by the prefixes that were granted. Without rights it can do nothing.")
+            description = "Take rights away from a key. Name them by the prefixes that were granted. A key that"
+                    + " loses its last right can do nothing.")
     void withdraw(
             @Parameters(index = "0", paramLabel = "NAME|KEY") String client,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "PREFIX") List<String> prefixes,
-            @Option(names = "--group", paramLabel = "NAME", description = "As it was granted (default main).") @Nullable
+            @Option(
+                            names = "--group",
+                            paramLabel = "NAME",
+                            description = "The group for which the rights were granted (default main).")
+                    @Nullable
                     String group,
             @Mixin ChangeOptions options) {
         List<String> plain = prefixes.stream().map(RightOptions::prefix).toList();
@@ -174,8 +181,8 @@ public final class ClientCommands {
 
     @Command(
             name = "revoke",
-            description = "All nodes refuse the key from now on. Its sessions expire as usual; `concordat session end"
-                    + " KEY` frees its locks at once.")
+            description = "Revoke a key, so that all nodes refuse it from now on. Its sessions expire as usual;"
+                    + " `concordat session end KEY` frees its locks at once.")
     void revoke(@Parameters(paramLabel = "NAME|KEY") String client, @Mixin ChangeOptions options) {
         long epoch = options.apply(admin -> {
             options.key().beforeRevoking(admin.configuration(), each -> isCalled(each, client));
@@ -184,7 +191,9 @@ public final class ClientCommands {
         options.output.line(Json.object("client", client, "revoked", true, "epoch", epoch), "revoked " + client);
     }
 
-    @Command(name = "ls", description = "One line per key, with its file if that is in the cluster's directory.")
+    @Command(
+            name = "ls",
+            description = "List the keys, one per line. Shows a key's file if the file is in the cluster's directory.")
     void ls(@Mixin ClientOptions target, @Mixin Output output) {
         try (ClusterConnection connection = target.ofFirstGroup().connect()) {
             Configuration now = ClientOptions.awaitRead(

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 /** Configuration keys, their values in force, and changes of them. */
 @Command(
         name = "config",
-        description = "Every configuration key and its value; change one in a running cluster.",
+        description = "List the settings and their values, or change a setting in a running cluster.",
         footer = {
             "",
             "Examples:",
@@ -46,9 +46,10 @@ import picocli.CommandLine.Parameters;
             "  concordat config set protocol pbft"
         })
 public final class ConfigCommand {
-    @Command(name = "docs", description = "Every key with file, default and meaning.")
+    @Command(name = "docs", description = "List every setting, with its file, default and meaning.")
     int docs(
-            @Option(names = "--markdown", description = "As docs/operate/configuration.md.") boolean markdown,
+            @Option(names = "--markdown", description = "Print the page docs/operate/configuration.md.")
+                    boolean markdown,
             @Mixin Output output)
             throws IOException {
         if (markdown) {
@@ -71,8 +72,8 @@ public final class ConfigCommand {
 
     @Command(
             name = "print",
-            description =
-                    "The values in force and where they come from. With a node's directory: what its files" + " say.")
+            description = "Print the values that are in force, and where they come from. With a node's"
+                    + " directory, print the values in that node's files.")
     void print(
             @Parameters(paramLabel = "DIR/node-I", arity = "0..1") @Nullable Path home,
             @Mixin ClientOptions target,
@@ -130,13 +131,13 @@ public final class ConfigCommand {
                 .filter(home -> Files.isReadable(home.resolve(NodeFile.NAME)))
                 .toList();
         if (homes.isEmpty()) {
-            Output.say("No node.toml can be read here, so its keys show their defaults.");
+            Output.say("No node.toml can be read here, so the settings of nodes are shown with their" + " defaults.");
             return Settings.NONE;
         }
         List<Settings> all =
                 homes.stream().map(home -> NodeFile.read(home).settings()).toList();
         if (all.stream().map(Settings::values).distinct().count() > 1) {
-            Output.say("The nodes have different settings. These are those of " + homes.get(0) + ".");
+            Output.say("The nodes have different settings. The values shown are those of " + homes.get(0) + ".");
         }
         return all.get(0);
     }
@@ -144,9 +145,10 @@ public final class ConfigCommand {
     @Command(
             name = "set",
             description = {
-                "Change an agreed key in the running cluster; return when it is in force. `protocol` switches"
-                        + " between raft and pbft. `services` and `groups` take the whole list, which can only"
-                        + " grow. Settings that depend on each other are given together. Needs admin.toml.",
+                "Change an agreed setting in the running cluster, and return when the change is in force."
+                        + " `protocol` switches between raft and pbft. `services` and `groups` take the whole list,"
+                        + " which can only grow. Give settings that depend on each other in one command. Needs"
+                        + " admin.toml.",
                 ""
             })
     void set(
@@ -178,11 +180,11 @@ public final class ConfigCommand {
         if (ConfigKeys.bytes(now, key) < ConfigKeys.bytes(before, key)) {
             Output.say("The groups share the heap of a node, so " + key + " was lowered from "
                     + ConfigKeys.text(before, key) + " to " + ConfigKeys.text(now, key)
-                    + " for each. limits.state-by-group divides it otherwise.");
+                    + " for each group. Use limits.state-by-group to divide the heap differently.");
         }
     }
 
-    @Command(name = "unset", description = "Give an agreed key its default, in the running cluster.")
+    @Command(name = "unset", description = "Reset an agreed setting to its default, in the running cluster.")
     void unset(@Parameters(paramLabel = "KEY") String key, @Mixin ChangeOptions options) {
         ConfigKeys.named(key);
         options.apply(admin -> report(admin.first(), admin.unset(key), List.of(key), options.output));
@@ -202,7 +204,7 @@ public final class ConfigCommand {
     @Command(
             name = "export",
             description = "Write the voters, keys and settings in force as a cluster.toml for clients of release"
-                    + " 0.1, which do not follow changes. Nodes and newer clients keep the original file.")
+                    + " 0.2, which do not follow changes. Nodes and newer clients keep the original file.")
     void export(
             @Parameters(
                             paramLabel = "FILE",

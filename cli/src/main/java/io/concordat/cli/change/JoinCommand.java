@@ -30,8 +30,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description = {
-            "Join a cluster with the token of `member add`: draw a key, write the node's directory, and start the node"
-                    + " as a learner in the background. A later `concordat node DIR` takes over from that process.",
+            "Join a cluster with the token of `member add`: generate a key, write the node's directory,"
+                    + " and start the node as a learner in the background. A later `concordat node DIR` takes over"
+                    + " from that process.",
             ""
         },
         footer = {
@@ -47,26 +48,29 @@ public final class JoinCommand extends ResultCommand {
     /** Holds the pid of the process that this command has started. */
     private static final String STARTED = "pid-of-join";
 
-    @Parameters(index = "0", paramLabel = "TOKEN", description = "With -, it is read from stdin.")
+    @Parameters(
+            index = "0",
+            paramLabel = "TOKEN",
+            description = "The token that `member add` printed; - reads it from stdin.")
     private String token = "";
 
     @Parameters(
             index = "1",
             paramLabel = "DIR",
-            description = "A new or empty directory, or that of a node that waits for its cluster.")
+            description = "A new or empty directory, or the directory of a node that is waiting for its cluster.")
     private Path directory = Path.of("");
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A key of node.toml; repeatable. Inside the cluster's directory, the node begins with the"
-                    + " settings of the first node there.")
+            description = "A setting for node.toml; repeatable. If DIR is inside the cluster's directory, the"
+                    + " other settings are copied from the first node there.")
     private Map<String, String> settings = new TreeMap<>();
 
-    @Option(names = "--no-start", description = "Only write the directory.")
+    @Option(names = "--no-start", description = "Write the directory, but do not start the node.")
     private boolean noStart;
 
-    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to try (default 30s).")
+    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to keep trying (default 30s).")
     private Duration timeout = Duration.ofSeconds(30);
 
     @Override
@@ -97,7 +101,7 @@ public final class JoinCommand extends ResultCommand {
         if (!output.json()) {
             Output.say(
                     parsed.promotes()
-                            ? "It votes when it has caught up; `concordat member ls` shows how far it is."
+                            ? "It becomes a voter when it has caught up; `concordat member ls` shows" + " its progress."
                             : "`concordat member promote " + member.node() + "` makes it a voter.");
         }
         return 0;

@@ -55,7 +55,8 @@ public final class MemberCommands {
 
     @Command(
             name = "ls",
-            description = "One line per member: role, address, epoch, the batches that it lags, release and versions.")
+            description = "List the members, one per line, with role, address, epoch, lag in batches, release"
+                    + " and versions.")
     void ls(@Mixin ClientOptions target, @Mixin Output output) {
         try (ClusterConnection connection = target.ofFirstGroup().connect()) {
             List<MemberProgress> members = ClientOptions.awaitRead(
@@ -96,19 +97,23 @@ public final class MemberCommands {
     @Command(
             name = "add",
             description = {
-                "Add a learner, and print the token with which one machine becomes that learner, once: see `concordat"
-                        + " join`. Keep the token secret. Without a port the node gets that of the other members, or on"
-                        + " their host the next ten ports. Repeated for an address, it replaces the unused token. With"
-                        + " the address or name of a voter that does not answer, the learner is its successor: its"
-                        + " promotion removes that voter.",
+                "Add a learner, and print a token with which one machine can join as that learner (see"
+                        + " `concordat join`). The token works once; keep it secret. Without a port, the node uses"
+                        + " the same ports as the other members, or the next ten ports if it shares their host."
+                        + " Repeating the command for the same address replaces an unused token. If the address or"
+                        + " name belongs to a voter that does not answer, the learner becomes that voter's"
+                        + " successor, and promoting it removes the voter.",
                 ""
             })
     void add(
             @Mixin AddressOptions at,
-            @Option(names = "--name", paramLabel = "NAME", description = "Commands take it in place of the number.")
+            @Option(
+                            names = "--name",
+                            paramLabel = "NAME",
+                            description = "A name for the member. Commands accept it instead of the member's number.")
                     @Nullable
                     String name,
-            @Option(names = "--promote", description = "The node makes itself a voter when it has caught up.")
+            @Option(names = "--promote", description = "Let the node promote itself to a voter when it has caught up.")
                     boolean promote,
             @Option(
                             names = "--ttl",
@@ -173,7 +178,9 @@ public final class MemberCommands {
                 (admin, node) -> new Changed(admin.promote(node), Json.object("role", "voter"), "%s votes"));
     }
 
-    @Command(name = "remove", description = "Remove a voter or a learner, running or not. Stop its process afterwards.")
+    @Command(
+            name = "remove",
+            description = "Remove a voter or a learner, whether or not it is running. Stop its process afterwards.")
     void remove(
             @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
             @Mixin ChangeOptions options) {
@@ -186,8 +193,9 @@ public final class MemberCommands {
     @Command(
             name = "replace",
             description = {
-                "Replace a member, and keep its name. Without --with, NODE is a lost voter: this prints the token with"
-                        + " which a machine joins at its address, catches up, and takes its place.",
+                "Replace a member, and pass its name on. Without --with, NODE must be a lost voter. The"
+                        + " command then prints a token with which a new machine joins at the same address, catches"
+                        + " up, and takes that voter's place.",
                 ""
             })
     void replace(
@@ -235,8 +243,9 @@ public final class MemberCommands {
         options.key().warnIfOnHostOf(Succession.atHome(leaving, admin.history()), now);
         if (now.clients().size() == present.clients().size()
                 && admin.first().roster().member(node).isPresent()) {
-            Output.say("note: no client key is known to be that of node " + node
-                    + ". If its directory has a client.toml," + " revoke that key with `concordat client revoke`.");
+            Output.say("note: the client key of node " + node
+                    + " could not be identified. If its directory has a client.toml, revoke that key with"
+                    + " `concordat client revoke`.");
         }
         return now;
     }
@@ -244,9 +253,10 @@ public final class MemberCommands {
     @Command(
             name = "move",
             description = {
-                "Give a member another address. Without a port it keeps its own. On the same host it follows at once;"
-                        + " otherwise stop it, move its directory, and start it there. That needs a quorum of the other"
-                        + " voters. Without a quorum, addresses.toml beside cluster.toml overrides addresses.",
+                "Give a member another address. Without a port, the member keeps its ports. On the same"
+                        + " host, it switches to the new address at once. Otherwise stop it, move its directory, and"
+                        + " start it on the new host; such a move needs a quorum of the other voters. If there is no"
+                        + " quorum, override the addresses in a file addresses.toml next to cluster.toml.",
                 ""
             })
     void move(
@@ -272,7 +282,9 @@ public final class MemberCommands {
         });
     }
 
-    @Command(name = "rotate-key", description = "Let a running member draw a new key. The key never leaves the node.")
+    @Command(
+            name = "rotate-key",
+            description = "Let a running member generate a new key. The private key never leaves the node.")
     void rotateKey(
             @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
             @Mixin ChangeOptions options) {

@@ -15,16 +15,19 @@ final class RightOptions {
     @Option(
             names = "--read",
             paramLabel = "PREFIX",
-            description = "It may read the names that begin with PREFIX, such as counter/shop/. Repeatable.")
+            description = "Let the key read the names that begin with PREFIX, such as counter/shop/. Repeatable.")
     private List<String> reads = new ArrayList<>();
 
-    @Option(names = "--write", paramLabel = "PREFIX", description = "It may read and write them. Repeatable.")
+    @Option(
+            names = "--write",
+            paramLabel = "PREFIX",
+            description = "Let the key read and write the names that begin with PREFIX. Repeatable.")
     private List<String> writes = new ArrayList<>();
 
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "The group of these rights, or '*' for every group (default main).")
+            description = "The group in which these rights apply, or '*' for every group (default main).")
     private @Nullable String group;
 
     /** {@code usual}: the group if none is named. */

@@ -22,9 +22,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = {
-            "Activate the newest engine revision, and the newest versions of services and state machines, that all"
-                    + " voters have. Install the new build node by node first. Afterwards there is no way back."
-                    + " A revision or version that only some voters have is held back, and a note names the others.",
+            "Activate the newest engine revision, and the newest versions of services and state machines,"
+                    + " that all voters have. First install the new release node by node. The command cannot be"
+                    + " undone. A revision or version that only some voters have is held back, and a note names the"
+                    + " voters that lack it.",
             ""
         },
         footer = {

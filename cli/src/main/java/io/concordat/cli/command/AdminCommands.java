@@ -27,14 +27,15 @@ public final class AdminCommands {
     /** Moves the leadership. */
     @Command(
             name = "leader",
-            description = "Leadership, for administrators.",
+            description = "Transfer the leadership (for administrators).",
             footer = {"", "Example:", "  concordat leader transfer 2 -o json"})
     public static final class LeaderCommand {
         @Command(
                 name = "transfer",
                 description = {
-                    "Let NODE lead. Writes wait meanwhile, usually a few milliseconds. If NODE does not lead within an"
-                            + " election timeout, the old leader continues. Needs the cluster's admin.toml.",
+                    "Make NODE the leader. Writes wait during the transfer, usually for a few"
+                            + " milliseconds. If NODE has not become the leader within an election timeout, the old"
+                            + " leader continues. Needs the cluster's admin.toml.",
                     ""
                 },
                 footer = {
@@ -64,15 +65,15 @@ public final class AdminCommands {
     /** Takes snapshots. */
     @Command(
             name = "snapshot",
-            description = "Snapshots, for administrators.",
+            description = "Save a snapshot (for administrators).",
             footer = {"", "Example:", "  concordat snapshot save -o json"})
     public static final class SnapshotCommand {
         @Command(
                 name = "save",
                 description = {
-                    "Let the leader write a snapshot now. It holds everything executed so far. It is written to the"
-                            + " node's snapshots folder, beside the regular ones (snapshot.every-commands). Needs the"
-                            + " cluster's admin.toml.",
+                    "Let the leader write a snapshot now. The snapshot includes everything that has been"
+                            + " executed so far. It goes into the node's snapshots folder, like the regular"
+                            + " snapshots (snapshot.every-commands). Needs the cluster's admin.toml.",
                     ""
                 },
                 footer = {
@@ -81,7 +82,8 @@ public final class AdminCommands {
                             + " 8 the key is not an administrator's."
                 })
         int save(
-                @Option(names = "--all", description = "Every voter writes one.") boolean all,
+                @Option(names = "--all", description = "Let every voter write a snapshot, not only the leader.")
+                        boolean all,
                 @Mixin ClientOptions target,
                 @Mixin Output output) {
             if (all) {
@@ -106,7 +108,7 @@ public final class AdminCommands {
     /** Ends sessions whose clients do not end them. */
     @Command(
             name = "session",
-            description = "Sessions of clients, for administrators.",
+            description = "End the sessions of clients (for administrators).",
             footer = {"", "Example:", "  concordat session end 5f0c…"})
     public static final class SessionCommand {
         private static final int SESSION_BYTES = 16;
@@ -126,7 +128,10 @@ public final class AdminCommands {
                             + " administrator's."
                 })
         int end(
-                @Parameters(paramLabel = "SESSION|KEY", description = "32 or 64 hex digits.") String id,
+                @Parameters(
+                                paramLabel = "SESSION|KEY",
+                                description = "The id of a session (32 hex digits), or a client key (64 hex digits).")
+                        String id,
                 @Mixin ClientOptions target,
                 @Mixin Output output) {
             Bytes parsed = parsed(id);

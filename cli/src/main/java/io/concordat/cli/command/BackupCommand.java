@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
 /** Writes a backup of a running cluster. */
 @Command(
         name = "backup",
-        description = "Write the state of all groups of the running cluster to one file. It holds every command that"
-                + " was answered before, and no private key. Needs the cluster's admin.toml.",
+        description = "Write the state of all groups of the running cluster to one file. The file includes every"
+                + " command that was answered before the backup began. It contains no private key. Needs the"
+                + " cluster's admin.toml.",
         footer = {
             "",
             "Examples:",
@@ -38,16 +39,18 @@ public final class BackupCommand extends ResultCommand {
     @Parameters(
             paramLabel = "FILE",
             converter = PathArguments.Destination.class,
-            description = "A new file, or an earlier backup, which is replaced at the end; - for stdout.")
+            description = "A new file, or an earlier backup, which is replaced when the new one is complete; -"
+                    + " for stdout.")
     private Path file = Path.of("");
 
     @Option(
             names = "--cluster",
             paramLabel = "DIR",
-            description = "The cluster's directory (else CONCORDAT_CLUSTER, else the nearest one upward).")
+            description = "The cluster's directory (default: CONCORDAT_CLUSTER, or else the nearest directory"
+                    + " upward that has a cluster.toml).")
     private @Nullable Path cluster;
 
-    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to try each step (default 30s).")
+    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to keep trying each step (default 30s).")
     private Duration timeout = Duration.ofSeconds(30);
 
     @Override

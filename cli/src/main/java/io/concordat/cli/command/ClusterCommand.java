@@ -69,7 +69,9 @@ public final class ClusterCommand {
     private static final int FOLLOWED_LINES = 20;
     private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
 
-    @Command(name = "up", description = "Start every member that is not running; return when the cluster serves.")
+    @Command(
+            name = "up",
+            description = "Start every member that is not running, and return when the cluster serves requests.")
     int up(@Mixin ClusterDirectory location, @Mixin Output output) throws IOException {
         Path directory = location.directory();
         try (ClientWarmUp warmUp = new ClientWarmUp(directory)) {
@@ -255,10 +257,10 @@ public final class ClusterCommand {
                             index = "1",
                             paramLabel = "I",
                             arity = "0..1",
-                            description = "Only that of the node with this number or name.")
+                            description = "Print only the log of the node with this number or name.")
                     @Nullable
                     String only,
-            @Option(names = "-f", description = "Follow them until interrupted.") boolean follow,
+            @Option(names = "-f", description = "Follow the logs until interrupted.") boolean follow,
             @Mixin Output output)
             throws IOException {
         String member = only == null ? location.memberInsteadOfDirectory() : only;
@@ -290,7 +292,8 @@ public final class ClusterCommand {
         @Option(
                 names = "--cluster",
                 paramLabel = "DIR",
-                description = "The same (else CONCORDAT_CLUSTER, else the nearest one upward).")
+                description = "The same as DIR (default: CONCORDAT_CLUSTER, or else the nearest directory upward"
+                        + " that has a cluster.toml).")
         private @Nullable Path option;
 
         Path directory() {
@@ -299,7 +302,7 @@ public final class ClusterCommand {
             }
             if (argument != null && !NodeProcesses.hasCluster(argument)) {
                 throw CommandFailed.usage(
-                        argument + " holds no cluster.toml", "a directory written by `concordat init`");
+                        argument + " contains no cluster.toml", "a directory written by `concordat init`");
             }
             return argument != null ? argument : ClientOptions.located(option);
         }

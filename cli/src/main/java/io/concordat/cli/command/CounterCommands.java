@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Counters of the cluster. */
 @Command(
         name = "counter",
-        description = "Replicated 64-bit counters.",
+        description = "Read and change replicated 64-bit counters.",
         footer = {
             "",
             "Examples:",
@@ -35,14 +35,14 @@ import picocli.CommandLine.Parameters;
             "  concordat counter add hits --receipt hits.json && concordat verify hits.json --keys my/cluster.toml"
         })
 public final class CounterCommands {
-    @Command(name = "get", description = "Read a counter; 0 if it was never written.")
+    @Command(name = "get", description = "Read a counter. A counter that was never written is 0.")
     int get(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--from",
                             paramLabel = "NODE",
-                            description = "Let the node with this number or name answer, leader or not; as linearizable"
-                                    + " as the leader itself.")
+                            description = "Let the node with this number or name answer, even if it is not the"
+                                    + " leader. The read is still linearizable.")
                     @Nullable
                     String from,
             @Mixin ClientOptions target,
@@ -59,20 +59,21 @@ public final class CounterCommands {
         }
     }
 
-    @Command(name = "add", description = "Add N (default 1; may be negative), and print the new value.")
+    @Command(name = "add", description = "Add N to a counter (default 1; may be negative), and print the new value.")
     int add(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "N", arity = "0..1", defaultValue = "1") long delta,
             @Option(
                             names = "--expire",
                             paramLabel = "TIME",
-                            description = "In the same command, delete it after TIME; 0s: never.")
+                            description =
+                                    "In the same command, let the counter expire after TIME; 0s means" + " never.")
                     @Nullable
                     Duration expire,
             @Option(
                             names = "--window",
                             paramLabel = "TIME",
-                            description = "As --expire, but an expiry that it has already stays.")
+                            description = "Like --expire, but keep the counter's expiry if it already has one.")
                     @Nullable
                     Duration window,
             @Mixin WriteOptions options) {
@@ -88,7 +89,7 @@ public final class CounterCommands {
                 counters -> expire == null ? counters.add(name, delta) : counters.addAndExpire(name, delta, expire));
     }
 
-    @Command(name = "set", description = "Set it, and print the new value.")
+    @Command(name = "set", description = "Set a counter, and print the new value.")
     int set(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "N") long value,
@@ -96,7 +97,9 @@ public final class CounterCommands {
         return write(name, options, counters -> counters.set(name, value));
     }
 
-    @Command(name = "cas", description = "Set it to NEW if it is OLD; else print what it is, and exit 5.")
+    @Command(
+            name = "cas",
+            description = "Set a counter to NEW if its value is OLD. Otherwise print its value, and exit with 5.")
     int cas(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "OLD") long expected,
@@ -105,12 +108,14 @@ public final class CounterCommands {
         return write(name, options, counters -> counters.compareAndSet(name, expected, value));
     }
 
-    @Command(name = "delete", description = "Reset it to 0, and print the previous value.")
+    @Command(name = "delete", description = "Reset a counter to 0, and print the previous value.")
     int delete(@Parameters(paramLabel = "NAME") String name, @Mixin WriteOptions options) {
         return write(name, options, counters -> counters.delete(name));
     }
 
-    @Command(name = "expire", description = "Delete it after TIME; 0s: never. A counter at 0 has no expiry.")
+    @Command(
+            name = "expire",
+            description = "Delete a counter after TIME; 0s means never. A counter at 0 has no expiry.")
     int expire(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "TIME") Duration time,
@@ -118,9 +123,13 @@ public final class CounterCommands {
         return write(name, options, counters -> counters.expire(name, time));
     }
 
-    @Command(name = "ls", description = "List counters that do not hold 0, one per line.")
+    @Command(name = "ls", description = "List the counters whose value is not 0, one per line.")
     int list(
-            @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "", description = "Names begin with it.")
+            @Parameters(
+                            paramLabel = "PREFIX",
+                            arity = "0..1",
+                            defaultValue = "",
+                            description = "List only the names that begin with PREFIX.")
                     String prefix,
             @Mixin ClientOptions target,
             @Mixin Output output) {

@@ -39,7 +39,8 @@ import picocli.CommandLine.Option;
 /** A whole cluster in one process, a crash included. */
 @Command(
         name = "demo",
-        description = "A real cluster in one process: counts, locks, crashes its leader, continues.",
+        description =
+                "Run a real cluster in one process. It counts, takes a lock, crashes its leader, and" + " continues.",
         footer = {"", "Examples:", "  concordat demo", "  concordat demo --nodes 5 --hold"})
 public final class DemoCommand extends ResultCommand {
     private static final int FAILED = 7;
@@ -47,7 +48,7 @@ public final class DemoCommand extends ResultCommand {
     @Mixin
     private GroupSize group = new GroupSize();
 
-    @Option(names = "--hold", description = "Keep it running, until interrupted.")
+    @Option(names = "--hold", description = "Keep the cluster running until interrupted.")
     private boolean hold;
 
     @Override

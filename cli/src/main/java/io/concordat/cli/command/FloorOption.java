@@ -7,7 +7,7 @@ final class FloorOption {
     @Option(
             names = "--floor",
             paramLabel = "N",
-            description = "New fences and revisions are above N, and above the clock in microseconds. For a clock that"
-                    + " is behind, or was ahead at an earlier restore.")
+            description = "Start new fences and revisions above N, and above the current time in microseconds."
+                    + " Use it if the clock is behind, or was ahead at an earlier restore.")
     long least;
 }

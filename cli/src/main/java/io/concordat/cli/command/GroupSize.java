@@ -14,10 +14,10 @@ final class GroupSize {
             names = "--protocol",
             converter = ProtocolName.class,
             paramLabel = "NAME",
-            description = "raft (default) or pbft.")
+            description = "The protocol: raft (default) or pbft.")
     String protocol = "raft";
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many (default 3 for raft, 4 for pbft).")
+    @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes (default 3 for raft, 4 for pbft).")
     @Nullable
     Integer nodes;
 

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 /** Makes a cluster's directory. */
 @Command(
         name = "init",
-        description = "Make a new cluster's directory: keys, cluster.toml, one directory per node.",
+        description =
+                "Create the directory of a new cluster, with its keys, cluster.toml, and one directory per" + " node.",
         footer = {
             "",
             "Examples:",
@@ -42,20 +43,25 @@ public final class InitCommand extends ResultCommand {
             description = "One host for all nodes, or one per node (default 127.0.0.1).")
     private List<String> hosts = List.of();
 
-    @Option(names = "--base-port", paramLabel = "P", description = "Default 7400.")
+    @Option(names = "--base-port", paramLabel = "P", description = "The first port of the first node (default 7400).")
     private int basePort = 7400;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A key of `concordat config docs`; repeatable.")
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A setting, as `concordat config docs` lists them; repeatable.")
     private Map<String, String> settings = new TreeMap<>();
 
     @Option(
             names = "--group",
             split = ",",
             paramLabel = "NAME",
-            description = "A group beside main whose state machine a program brings (see README).")
+            description = "A group other than main, whose state machine your program supplies (see README).")
     private List<String> groups = List.of();
 
-    @Option(names = "--insecure", description = "No TLS and, in Raft, no signatures: for comparison only.")
+    @Option(
+            names = "--insecure",
+            description = "Turn off TLS and, under Raft, signatures. Use it only for measurements.")
     private boolean insecure;
 
     @Override

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
 /** Histories of real clusters. */
 @Command(
         name = "jepsen",
-        description = "Run clusters under faults; judge histories of concurrent operations.",
+        description = "Run clusters under faults, and check histories of concurrent operations.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {JepsenCommand.RunCommand.class, JepsenCommand.NemesesCommand.class, JepsenCheckCommand.class},
         footer = {
@@ -76,7 +76,7 @@ public final class JepsenCommand {
                 converter = ProtocolName.class,
                 required = true,
                 paramLabel = "NAME",
-                description = "raft or pbft.")
+                description = "The protocol: raft or pbft.")
         private String protocol = "";
 
         @Option(
@@ -89,23 +89,28 @@ public final class JepsenCommand {
         @Option(
                 names = "--nemesis",
                 paramLabel = "LIST",
-                description = "Faults, as `concordat jepsen nemeses` names them, each with :TARGET if wanted; all, none"
-                        + " (default kill,pause,partition).")
+                description = "The faults, as `concordat jepsen nemeses` names them, each with an optional"
+                        + " :TARGET; or all, or none (default kill,pause,partition).")
         private String nemeses = "kill,pause,partition";
 
         @Option(
                 names = "--time",
                 paramLabel = "TIME",
-                description = "Under faults (default 60s); starting, healing and checking come on top.")
+                description = "How long to run under faults (default 60s). Starting, healing and checking take"
+                        + " additional time.")
         private Duration time = Duration.ofSeconds(60);
 
         @Option(
                 names = "--nodes",
                 paramLabel = "N",
-                description = "How many (default 3 for raft, 4 for pbft and with the nemesis protocol).")
+                description =
+                        "The number of nodes (default 3 for raft, 4 for pbft and with the nemesis" + " protocol).")
         private @Nullable Integer nodes;
 
-        @Option(names = "--clients", paramLabel = "N", description = "Clients, 1 to 32 (default 16).")
+        @Option(
+                names = "--clients",
+                paramLabel = "N",
+                description = "The number of clients, from 1 to 32 (default 16).")
         private int clients = 16;
 
         @Option(
@@ -117,13 +122,15 @@ public final class JepsenCommand {
         @Option(
                 names = "--latency",
                 paramLabel = "TIME",
-                description = "One way between two sites, to the end of the run. Each node is a site (default 0ms).")
+                description = "The one-way delay between two sites, for the whole run. Each node is a site"
+                        + " (default 0ms).")
         private Duration latency = Duration.ZERO;
 
         @Option(
                 names = "--bandwidth",
                 paramLabel = "BYTES",
-                description = "Per second, in each direction between two sites, such as 2MiB (default: no limit).")
+                description = "The bytes per second in each direction between two sites, such as 2MiB (default:"
+                        + " no limit).")
         private @Nullable String bandwidth;
 
         @Option(
@@ -132,22 +139,29 @@ public final class JepsenCommand {
                 description = "Decides which node gets which fault and when; printed if not given.")
         private @Nullable Long seed;
 
-        @Option(names = "--time-limit", paramLabel = "TIME", description = "For the checker (default 120s).")
+        @Option(
+                names = "--time-limit",
+                paramLabel = "TIME",
+                description = "The time limit for the checker (default 120s).")
         private Duration limit = Duration.ofSeconds(120);
 
-        @Option(names = "--base-port", paramLabel = "P", description = "First port of the nodes (default: free ones).")
+        @Option(
+                names = "--base-port",
+                paramLabel = "P",
+                description = "The first port of the nodes (default: any free ports).")
         private @Nullable Integer port;
 
         @Option(
                 names = "--set",
                 paramLabel = "KEY=VALUE",
-                description = "A key of `concordat config docs`; repeatable.")
+                description = "A setting, as `concordat config docs` lists them; repeatable.")
         private Map<String, String> settings = new TreeMap<>();
 
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
-                description = "New or empty (default jepsen/PROTOCOL-WORKLOAD-TIME here).")
+                description =
+                        "A new or empty directory for the results (default jepsen/PROTOCOL-WORKLOAD-TIME" + " here).")
         private @Nullable Path out;
 
         /** The exit status, once it is known; for the hook that ends a process on a signal. */
@@ -249,7 +263,8 @@ public final class JepsenCommand {
     /** Which faults this machine can make. */
     @Command(
             name = "nemeses",
-            description = "List the faults there are: which work on this machine, and why others do not.",
+            description = "List the faults that a run can inject. Shows which of them work on this machine, and"
+                    + " why the others do not.",
             footer = {"", "Example:", "  concordat jepsen nemeses -o json"})
     public static final class NemesesCommand extends ResultCommand {
         @Override

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Rate limits of the cluster. */
 @Command(
         name = "limit",
-        description = "A rate limiter that all clients of the cluster share.",
+        description = "Use rate limits that all clients of the cluster share.",
         footer = {
             "",
             "Examples:",
@@ -40,13 +40,16 @@ import picocli.CommandLine.Parameters;
 public final class LimitCommands {
     /** A limit as options; without --rate the stored one applies. */
     static final class Limit {
-        @Option(names = "--rate", paramLabel = "R", description = "Tokens per period.")
+        @Option(names = "--rate", paramLabel = "R", description = "The number of tokens per period.")
         private @Nullable Long rate;
 
         @Option(names = "--per", paramLabel = "TIME", description = "The period (default 1s).")
         private Duration per = Duration.ofSeconds(1);
 
-        @Option(names = "--burst", paramLabel = "B", description = "Most tokens at once (default: the rate).")
+        @Option(
+                names = "--burst",
+                paramLabel = "B",
+                description = "The most tokens that can be taken at once (default: the rate).")
         private @Nullable Long burst;
 
         @Nullable
@@ -66,10 +69,16 @@ public final class LimitCommands {
         }
     }
 
-    @Command(name = "take", description = "Take tokens if there are enough; else exit 5 and say when to retry.")
+    @Command(
+            name = "take",
+            description = "Take tokens if there are enough. Otherwise print when to try again, and exit with 5.")
     int take(
             @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--cost", paramLabel = "N", defaultValue = "1", description = "Tokens (default 1).")
+            @Option(
+                            names = "--cost",
+                            paramLabel = "N",
+                            defaultValue = "1",
+                            description = "The number of tokens to take (default 1).")
                     long cost,
             @Mixin Limit limit,
             @Mixin ClientOptions target,
@@ -79,10 +88,14 @@ public final class LimitCommands {
         return show(name, write(target, limiter -> limiter.take(name, cost, given)), output);
     }
 
-    @Command(name = "peek", description = "What `take` would answer now. Takes nothing.")
+    @Command(name = "peek", description = "Print what `take` would answer now, without taking any tokens.")
     int peek(
             @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--cost", paramLabel = "N", defaultValue = "1", description = "Tokens (default 1).")
+            @Option(
+                            names = "--cost",
+                            paramLabel = "N",
+                            defaultValue = "1",
+                            description = "The number of tokens to take (default 1).")
                     long cost,
             @Mixin Limit limit,
             @Mixin ClientOptions target,
@@ -106,14 +119,16 @@ public final class LimitCommands {
         output.line(described(name, given), name + ": " + text(given));
     }
 
-    @Command(name = "rm", description = "Remove a stored limit. What was consumed is kept.")
+    @Command(name = "rm", description = "Remove a stored limit. Tokens that were already taken still count.")
     void remove(
             @Parameters(paramLabel = "NAME|PREFIX*") String name, @Mixin ClientOptions target, @Mixin Output output) {
         write(target, limiter -> limiter.remove(name).thenApply(removed -> name));
         output.line(Map.of("name", name, "removed", true), name + " has no limit of its own any more");
     }
 
-    @Command(name = "ls", description = "Stored limits, and the names in use with what is left for them.")
+    @Command(
+            name = "ls",
+            description = "List the stored limits, and the names that are in use with their remaining tokens.")
     void list(
             @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "") String prefix,
             @Mixin ClientOptions target,

@@ -38,68 +38,75 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  concordat node my/node-1",
             "  concordat node data --peers a=h1:7400,b=h2:7400,c=h3:7400 --self a --secret secret",
-            "  concordat node my/node-1 --classpath my-state-machine.jar",
+            "  concordat node my/node-1 --classpath my-service.jar",
             "  concordat node my/node-1 --accept-moved     after a crash of all nodes and a move of their data",
             "  concordat node test/node-1 --byzantine silent --unsafe     tests only: a Byzantine member of pbft"
         })
 public final class NodeCommand extends ResultCommand {
     @Parameters(
             paramLabel = "DIR/node-I",
-            description = "A node's directory: as init or join makes it, or empty with --peers.")
+            description = "The node's directory, as init or join has written it. With --peers, it may be empty.")
     private Path home = Path.of("");
 
     @Option(
             names = "--peers",
             paramLabel = "LIST",
-            description = "Form or join a cluster of these founders, NAME=HOST:PORT,... (else CONCORDAT_PEERS).")
+            description = "Form or join a cluster with these founders, given as NAME=HOST:PORT,... (default:"
+                    + " CONCORDAT_PEERS).")
     private @Nullable String peers;
 
     @Option(
             names = "--self",
             paramLabel = "NAME",
-            description = "This node among the peers; NAME=HOST:PORT if it is no founder (else CONCORDAT_SELF).")
+            description = "The name of this node among the peers, or NAME=HOST:PORT if it is not a founder"
+                    + " (default: CONCORDAT_SELF).")
     private @Nullable String self;
 
     @Option(
             names = "--secret",
             paramLabel = "FILE",
             converter = PathArguments.Source.class,
-            description = "The secret of the peers, 32 or more random characters (else CONCORDAT_SECRET_FILE).")
+            description = "The file with the secret of the peers, which has 32 or more random characters"
+                    + " (default: CONCORDAT_SECRET_FILE).")
     private @Nullable Path secret;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Override a key of node.toml; with peers also an agreed key of the first configuration.")
+            description = "Override a setting of node.toml. With --peers, it can also give an agreed setting for"
+                    + " the first configuration.")
     private Map<String, String> settings = new TreeMap<>();
 
     @Option(
             names = "--classpath",
             paramLabel = "JARS",
-            description = "State machines of your own; read by the launcher.")
+            description = "Jars with services of your own, which the launcher adds to the class path. The state"
+                    + " machines of other groups need a program that calls host().")
     private @Nullable String classPath;
 
     @Option(
             names = "--byzantine",
             paramLabel = "KIND",
-            description = "Be Byzantine, to test the others (pbft; needs --unsafe). Names or B1..B27, see docs.")
+            description = "Behave as a Byzantine member, to test the other members (pbft only; needs --unsafe)."
+                    + " See docs/understand/simulator.md for the kinds, which have names and numbers"
+                    + " (B1..B33).")
     private @Nullable String byzantine;
 
-    @Option(names = "--unsafe", description = "Confirms that this node is meant to be Byzantine.")
+    @Option(names = "--unsafe", description = "Confirm that this node is meant to be Byzantine.")
     private boolean unsafe;
 
     @Option(
             names = "--flood-rate",
             paramLabel = "N",
-            description = "Messages per second that a flooder sends to each of the others (default 500).")
+            description = "The messages per second that a flooding node sends to each other member (default" + " 500).")
     private int floodRate = 500;
 
     @Option(
             names = "--accept-moved",
-            description = "Confirm that data/ was copied here after a crash and that no newer copy exists, then exit."
-                    + " Start the node afterwards as usual. Without this, a crashed directory at a new path counts"
-                    + " as lost and is recovered from the other nodes. With an older copy, acknowledged writes are"
-                    + " lost.")
+            description = "Confirm that data/ was copied here after a crash and that no newer copy exists, then"
+                    + " exit. Start the node afterwards as usual. Without this confirmation, a node whose"
+                    + " data was moved after a crash assumes that it has lost data, and recovers from the"
+                    + " other nodes. If you confirm an older copy, acknowledged writes are lost.")
     private boolean acceptMoved;
 
     @Override

@@ -30,9 +30,10 @@ import picocli.CommandLine.Parameters;
 /** Continues a cluster from one member. */
 @Command(
         name = "recover",
-        description = "Continue a cluster that has lost its quorum for good, from one stopped member. It becomes the"
-                + " only member of a new cluster under raft. Acknowledged commands that its log lacks are lost. Its old"
-                + " files are kept. If the command is interrupted, run it again.",
+        description = "Continue a cluster that has lost its quorum for good, from one stopped member. That"
+                + " member becomes the only member of a new cluster, under raft. Acknowledged commands that"
+                + " are missing from its log are lost. Its old files are kept. If the command is"
+                + " interrupted, run it again.",
         footer = {
             "",
             "Examples:",
@@ -57,14 +58,16 @@ public final class RecoverCommand extends ResultCommand {
     @Option(
             names = "--classpath",
             paramLabel = "JARS",
-            description = "Services and state machines of your own; read by the launcher.")
+            description = "Jars with services and state machines of your own, which the launcher adds to the"
+                    + " class path.")
     @SuppressWarnings("UnusedVariable")
     private @Nullable String classPath;
 
     @Option(
             names = "--machine",
             paramLabel = "GROUP=CLASS",
-            description = "The state machine of a program's group, with a constructor without parameters; repeatable.")
+            description = "The class of the state machine for one of your program's groups. It needs a"
+                    + " constructor without parameters. Repeatable.")
     private List<String> machines = new ArrayList<>();
 
     @Mixin

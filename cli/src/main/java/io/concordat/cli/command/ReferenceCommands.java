@@ -22,7 +22,7 @@ public final class ReferenceCommands {
     /** Explains error codes. */
     @Command(
             name = "errors",
-            description = "Explain an error code, or list all.",
+            description = "Explain an error code, or list all codes.",
             footer = {"", "Examples:", "  concordat errors", "  concordat errors CAS_MISMATCH -o json"})
     public static final class ErrorsCommand extends ResultCommand {
         @Parameters(paramLabel = "CODE", arity = "0..1")

@@ -25,9 +25,10 @@ import picocli.CommandLine.Parameters;
 /** Makes a cluster's directory from a backup. */
 @Command(
         name = "restore",
-        description = "Make a new cluster's directory from a backup. It has a new id and new member keys. All sessions"
-                + " end, and new fences are greater than all old ones. Clients keep their keys and need the new"
-                + " cluster.toml. Stop the old cluster and wait for its leases to end before you start this one.",
+        description = "Create the directory of a new cluster from a backup. The cluster has a new id and new"
+                + " member keys. All sessions end, and new fences are greater than all old ones. Clients"
+                + " keep their keys and need the new cluster.toml. Stop the old cluster and wait for its"
+                + " leases to end before you start this one.",
         footer = {
             "",
             "Examples:",
@@ -44,33 +45,40 @@ public final class RestoreCommand extends ResultCommand {
             index = "0",
             paramLabel = "FILE",
             converter = PathArguments.Source.class,
-            description = "What `concordat backup` has written; - for stdin. Or a file of `etcdctl snapshot save`,"
-                    + " for which the defaults are those of init.")
+            description = "A file that `concordat backup` has written; - for stdin. It may also be a file from"
+                    + " `etcdctl snapshot save`; the other options then have the same defaults as in init.")
     private Path file = Path.of("");
 
     @Parameters(index = "1", paramLabel = "DIR", description = "A new or empty directory.")
     private Path directory = Path.of("");
 
-    @Option(names = "--protocol", paramLabel = "raft|pbft", description = "Default: that of the backup.")
+    @Option(names = "--protocol", paramLabel = "raft|pbft", description = "The protocol (default: as in the backup).")
     private @Nullable String protocol;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Default: as many as the backup has voters.")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "The number of nodes (default: the number of voters in the backup).")
     private @Nullable Integer nodes;
 
     @Option(
             names = "--host",
             split = ",",
             paramLabel = "H[,H…]",
-            description = "One host for all nodes, or one per node (default: those of the backup).")
+            description = "One host for all nodes, or one per node (default: the hosts in the backup).")
     private List<String> hosts = List.of();
 
-    @Option(names = "--base-port", paramLabel = "P", description = "Default: that of the backup; with --host 7400.")
+    @Option(
+            names = "--base-port",
+            paramLabel = "P",
+            description = "The first port of the first node (default: as in the backup, or 7400 with --host).")
     private @Nullable Integer basePort;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A key of `concordat config docs`; repeatable. A backup has no keys of node.toml.")
+            description = "A setting, as `concordat config docs` lists them; repeatable. A backup does not"
+                    + " contain the settings of node.toml.")
     private Map<String, String> settings = new TreeMap<>();
 
     @Mixin

@@ -14,8 +14,8 @@ final class SecretOption {
             names = "--secret",
             paramLabel = "FILE",
             converter = PathArguments.Source.class,
-            description = "If the cluster has formed from a secret: the secret with which nodes join the new one"
-                    + " (else CONCORDAT_SECRET_FILE).")
+            description = "For a cluster that has formed from a secret: the file with the secret with which"
+                    + " nodes join the new cluster (default: CONCORDAT_SECRET_FILE).")
     private @Nullable Path secret;
 
     Optional<Path> file() {

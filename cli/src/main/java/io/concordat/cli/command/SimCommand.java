@@ -84,28 +84,30 @@ public final class SimCommand extends ResultCommand {
     @Mixin
     private GroupSize group = new GroupSize();
 
-    @Option(names = "--seeds", paramLabel = "A..B", description = "Seeds to run, both included.")
+    @Option(names = "--seeds", paramLabel = "A..B", description = "The range of seeds to run, including both ends.")
     private @Nullable String seeds;
 
-    @Option(names = "--seed", paramLabel = "S", description = "One seed.")
+    @Option(names = "--seed", paramLabel = "S", description = "Run only this seed.")
     private @Nullable Long seed;
 
     @Option(names = "--hostile-client", description = "Add an enrolled client that changes any field of its requests.")
     private boolean hostileClient;
 
-    @Option(names = "--trace", description = "One line per event of that seed, with a legend.")
+    @Option(names = "--trace", description = "Print one line for each event of the seed, with a legend.")
     private boolean trace;
 
     @Option(
             names = "--only-faults",
             paramLabel = "N,…",
-            description = "Leave out all faults but these. A failed seed prints which ones it needs.")
+            description =
+                    "Inject only the faults with these numbers. A failed seed prints the faults that it" + " needs.")
     private @Nullable String onlyFaults;
 
     @Option(
             names = "--only-messages",
             paramLabel = "NAME,…",
-            description = "The general adversary attacks only these messages, or none. --fields names them.")
+            description =
+                    "Let the general adversary attack only these messages, or none. --fields prints their" + " names.")
     private @Nullable String onlyMessages;
 
     @Option(names = "--fields", description = "Print how often the general adversary changed each field, by role.")
@@ -124,59 +126,63 @@ public final class SimCommand extends ResultCommand {
             names = "--faults",
             paramLabel = "all|LIST",
             description = {
-                "Faults (default all). changes: an administrator changes the cluster, in every seed.",
-                "cpu: every seed runs under load, with slow-cpu, shared-cpu and cold-start."
+                "The faults to inject (default all). With changes, an administrator changes the cluster in"
+                        + " every seed.",
+                "With cpu, every seed runs under load, with slow-cpu, shared-cpu and cold-start."
             })
     private String faults = "all";
 
     @Option(
             names = "--sim-time",
             paramLabel = "TIME",
-            description = "Virtual time under faults, before healing (default 60s).")
+            description = "The virtual time during which faults happen (default 60s).")
     private Duration simTime = Duration.ofSeconds(60);
 
     @Option(
             names = "--latency",
             paramLabel = "TIME",
-            description = "One way between any two machines, to the end of the run (default 0ms).")
+            description = "The one-way delay between any two machines, for the whole run (default 0ms).")
     private Duration latency = Duration.ZERO;
 
     @Option(
             names = "--timer-delay",
             paramLabel = "TIME",
-            description = "All timers of all nodes are this late, to the end of the run (default 0ms).")
+            description = "Delay all timers of all nodes by this time, for the whole run (default 0ms).")
     private Duration timerDelay = Duration.ZERO;
 
     @Option(
             names = "--bandwidth",
             paramLabel = "BYTES",
-            description = "Per second, in each direction between two machines, such as 2MiB (default: no limit).")
+            description = "The bytes per second in each direction between two machines, such as 2MiB (default:"
+                    + " no limit).")
     private @Nullable String bandwidth;
 
     @Option(
             names = "--cores",
             paramLabel = "N",
-            description = "Of each node; work then costs time in every seed (default: the seed chooses).")
+            description = "The number of cores of each node. Work then takes time in every seed (default: the"
+                    + " seed chooses).")
     private @Nullable Integer cores;
 
     @Option(
             names = "--command-cost",
             paramLabel = "TIME",
-            description = "How long the state machine needs a core for each command (default 0ms).")
+            description = "The CPU time that the state machine needs for each command (default 0ms).")
     private Duration commandCost = Duration.ZERO;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A key of `concordat config docs`, repeatable; log.sync=false must be seen to fail.")
+            description = "A setting, as `concordat config docs` lists them; repeatable. With log.sync=false,"
+                    + " some seeds should fail.")
     private Map<String, String> settings = new TreeMap<>();
 
     @Option(
             names = "--byzantine",
             paramLabel = "all|LIST",
             description = {
-                "Byzantine replicas (pbft only): each does one of these, by name or as B1..B30;",
-                "A+B is one replica that does both.",
+                "The behaviours of Byzantine replicas (pbft only), by name or as B1..B33. Each replica" + " gets one;",
+                "A+B gives one replica both behaviours.",
                 "See docs/understand/simulator.md."
             })
     private @Nullable String byzantine;
@@ -184,7 +190,8 @@ public final class SimCommand extends ResultCommand {
     @Option(
             names = "--byzantine-nodes",
             paramLabel = "N",
-            description = "How many are Byzantine (default f, the most that PBFT tolerates; f+1 must fail).")
+            description = "The number of Byzantine replicas (default f, the most that PBFT tolerates; with f+1,"
+                    + " some seeds should fail).")
     private @Nullable Integer byzantineNodes;
 
     /** The name of earlier versions. */
@@ -193,7 +200,9 @@ public final class SimCommand extends ResultCommand {
         byzantineNodes = number;
     }
 
-    @Option(names = "--real-signatures", description = "Ed25519 instead of keyed hashes that cost nothing.")
+    @Option(
+            names = "--real-signatures",
+            description = "Sign with Ed25519, instead of the cheap keyed hashes that the simulator normally uses.")
     private boolean realSignatures;
 
     @Override
@@ -363,7 +372,8 @@ public final class SimCommand extends ResultCommand {
 
     private Simulation withByzantine(Simulation simulation, String names) {
         if (!group.protocol.equals("pbft")) {
-            throw new IllegalArgumentException("--byzantine is about pbft: " + group.protocol + " trusts its members");
+            throw new IllegalArgumentException(
+                    "--byzantine works only with pbft, because " + group.protocol + " trusts its members");
         }
         Integer chosen = byzantineNodes;
         return simulation.byzantine(chosen == null ? FaultModel.BYZANTINE.tolerated(group.nodes()) : chosen, names);
@@ -390,7 +400,7 @@ public final class SimCommand extends ResultCommand {
             var broken = failure.violations().get(0);
             complain(
                     "seed " + failure.seed() + " broke " + broken,
-                    broken.invariant() + " holds in every run",
+                    broken.invariant() + " is true in every run",
                     replay(failure.seed(), simTime, onlyFaults, onlyMessages));
         });
         if (failures.size() > MAX_NAMED) {

@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 /** What every node reports. */
 @Command(
         name = "status",
-        description = "One line per node and group: role, term, indexes, state hash, readiness, metrics, release and"
-                + " versions.",
+        description = "Print one line for each node and group, with role, term, indexes, state hash, readiness,"
+                + " metrics, release and versions.",
         footer = {
             "",
             "Examples:",
@@ -40,7 +40,7 @@ public final class StatusCommand extends ClientCommand {
     private static final Duration PROOF_WAIT = Duration.ofSeconds(1);
     private static final long WATCH_NANOS = Duration.ofSeconds(1).toNanos();
 
-    @Option(names = "--watch", description = "Again every second, until interrupted.")
+    @Option(names = "--watch", description = "Repeat every second, until interrupted.")
     private boolean watch;
 
     @Override
@@ -184,7 +184,8 @@ public final class StatusCommand extends ClientCommand {
     /** Whether all groups accept a write; see {@link GroupHealth}. */
     @Command(
             name = "health",
-            description = "Exit 0 while every group accepts a write and has equal states, else 3 and why.",
+            description = "Exit with 0 if every group accepts a write and its replicas have equal states."
+                    + " Otherwise print the reason, and exit with 3.",
             footer = {"", "Example:", "  concordat health --timeout 1s && echo ready"})
     public static final class HealthCommand extends ClientCommand {
         @Override

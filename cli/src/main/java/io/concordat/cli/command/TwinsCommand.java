@@ -30,19 +30,31 @@ import picocli.CommandLine.Option;
 public final class TwinsCommand extends ResultCommand {
     private static final int MAX_NAMED = 10;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Members (default 4).")
+    @Option(names = "--nodes", paramLabel = "N", description = "The number of members (default 4).")
     private int nodes = 4;
 
-    @Option(names = "--twins", paramLabel = "N", description = "Members that run as two replicas (default 1).")
+    @Option(
+            names = "--twins",
+            paramLabel = "N",
+            description = "The number of members that run as two replicas (default 1).")
     private int twins = 1;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Consecutive partitions (default 4).")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "The number of rounds, each with its own partition (default 4).")
     private int rounds = 4;
 
-    @Option(names = "--seeds", paramLabel = "A..B", description = "By chance instead of completely.")
+    @Option(
+            names = "--seeds",
+            paramLabel = "A..B",
+            description = "Run random scenarios from these seeds, instead of all scenarios.")
     private @Nullable String seeds;
 
-    @Option(names = "--scenario", paramLabel = "I", description = "One scenario by its number, as a failure names it.")
+    @Option(
+            names = "--scenario",
+            paramLabel = "I",
+            description = "Run only the scenario with this number, which a failure prints.")
     private @Nullable Long scenario;
 
     @Override
@@ -68,8 +80,8 @@ public final class TwinsCommand extends ResultCommand {
             return true;
         });
         double wall = (System.nanoTime() - began) / 1e9;
-        failures.forEach(failure -> output.failed(
-                new CommandFailed(ErrorCode.VERIFICATION_FAILED, failure, "agreement, and progress in calm")));
+        failures.forEach(failure -> output.failed(new CommandFailed(
+                ErrorCode.VERIFICATION_FAILED, failure, "agreement, and progress once the network is whole")));
         Map<String, Object> result = Json.object("nodes", nodes, "twins", twins, "rounds", rounds);
         result.put("complete", seeds == null && scenario == null);
         result.put("scenarios", played.scenarios());

@@ -7,7 +7,7 @@ import io.concordat.files.ConfigRefused;
 
 /** An argument NODE: the number or the name of a member. */
 public final class MemberArgument {
-    public static final String HELP = "Its number or name.";
+    public static final String HELP = "The member's number or name.";
 
     private MemberArgument() {}
 

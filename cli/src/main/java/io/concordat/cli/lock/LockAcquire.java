@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 /** Takes a lock for a session that outlives the command. */
 @Command(
         name = "acquire",
-        description = "Take it for a session that outlives this command, and print its fence. Nothing renews it"
-                + " afterwards but `lock renew`.")
+        description = "Take a lock for a session that outlives this command, and print the lock's fence. Only"
+                + " `lock renew` renews the lock afterwards.")
 final class LockAcquire implements Callable<Integer> {
     private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
 
@@ -36,10 +36,13 @@ final class LockAcquire implements Callable<Integer> {
     @Option(
             names = "--session",
             paramLabel = "S",
-            description = "The session that is to hold it (else a new one, whose id is printed).")
+            description = "The session that will hold the lock (default: a new session, whose id is printed).")
     private @Nullable String session;
 
-    @Option(names = "--ttl", paramLabel = "TIME", description = "How long it is held unless renewed (default 10s).")
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "How long the lock is held unless it is renewed (default 10s).")
     private Duration ttl = Duration.ofSeconds(10);
 
     @Mixin

@@ -138,7 +138,8 @@ public final class LockCalls implements ClientSession.Listener {
     /** The owner that {@code --session} names. */
     static LockOwner owner(String session) {
         if (!session.matches("\\p{XDigit}{32}")) {
-            throw CommandFailed.usage("'" + session + "' is no session's id", "32 hex digits, as acquire prints them");
+            throw CommandFailed.usage(
+                    "'" + session + "' is not the id of a session", "32 hex digits, as acquire prints them");
         }
         return new LockOwner(Bytes.fromHex(session), Bytes.EMPTY);
     }
@@ -148,14 +149,14 @@ public final class LockCalls implements ClientSession.Listener {
         @Option(
                 names = "--wait",
                 paramLabel = "TIME",
-                description = "How long to wait for it (default: for ever; 0s: try once).")
+                description = "How long to wait for the lock (default: for ever; 0s: try once).")
         @Nullable
         Duration wait;
 
-        @Option(names = "--shared", description = "As a reader, together with other readers.")
+        @Option(names = "--shared", description = "Take the lock as a reader, together with other readers.")
         private boolean shared;
 
-        @Option(names = "--permits", paramLabel = "N", description = "N permits of a semaphore; with --of.")
+        @Option(names = "--permits", paramLabel = "N", description = "Take N permits of a semaphore. Needs --of.")
         private @Nullable Integer permits;
 
         @Option(names = "--of", paramLabel = "M", description = "The semaphore's size, the same for all its users.")

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
 /** Locks of the cluster. */
 @Command(
         name = "lock",
-        description = "Fair locks with fences: held by a session, for as long as it is renewed. Without a subcommand"
-                + " as `lock run`.",
+        description = "Use fair locks with fences. A session holds a lock for as long as it renews the lock."
+                + " Without a subcommand, this is the same as `lock run`.",
         subcommands = {LockAcquire.class, LockRun.Run.class, LockLists.LockGraph.class},
         footer = {
             "",
@@ -41,15 +41,18 @@ import picocli.CommandLine.Parameters;
             "  concordat lock graph -o mermaid"
         })
 public final class LockCommands extends LockRun {
-    @Command(name = "release", description = "Release one acquisition. The lock is free when all are released.")
+    @Command(
+            name = "release",
+            description = "Release one acquisition. The lock is free when all acquisitions are released.")
     int release(
             @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--session", paramLabel = "S", description = "The session that holds it.") @Nullable
+            @Option(names = "--session", paramLabel = "S", description = "The session that holds the lock.") @Nullable
                     String session,
             @Option(
                             names = "--force",
-                            description = "As an administrator, end the sessions that hold it. They lose their other"
-                                    + " locks too. Each node logs who has done it.")
+                            description = "As an administrator, end the sessions that hold the lock. They lose"
+                                    + " their other locks too. Each node logs which administrator has done"
+                                    + " this.")
                     boolean force,
             @Mixin WriteOptions write) {
         if (force == (session != null)) {
@@ -77,9 +80,17 @@ public final class LockCommands extends LockRun {
     @Command(name = "renew", description = "Renew the lease. Its time to live starts again now.")
     int renew(
             @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--session", required = true, paramLabel = "S", description = "The session that holds it.")
+            @Option(
+                            names = "--session",
+                            required = true,
+                            paramLabel = "S",
+                            description = "The session that holds the lock.")
                     String session,
-            @Option(names = "--ttl", paramLabel = "TIME", description = "From now on (default: as acquired).") @Nullable
+            @Option(
+                            names = "--ttl",
+                            paramLabel = "TIME",
+                            description = "The new time to live (default: the one with which the lock was acquired).")
+                    @Nullable
                     Duration ttl,
             @Mixin WriteOptions write) {
         SessionFile file = SessionFile.read(write.target.directory(), session);
@@ -107,12 +118,12 @@ public final class LockCommands extends LockRun {
         return refused(LockCalls.failure(reply, name), name, "renewed", write.output);
     }
 
-    @Command(name = "ls", description = "Locks in use: who holds them, how many wait.")
+    @Command(name = "ls", description = "List the locks that are in use, with their holders and the number of waiters.")
     void ls(@Mixin ClientOptions where, @Mixin Output out) {
         new LockLists(where).all(out);
     }
 
-    @Command(name = "info", description = "One lock: holders, fences, and the queue in its order.")
+    @Command(name = "info", description = "Show one lock, with its holders, their fences, and its queue in order.")
     void info(@Parameters(paramLabel = "NAME") String name, @Mixin ClientOptions where, @Mixin Output out) {
         new LockLists(where).one(name, out);
     }

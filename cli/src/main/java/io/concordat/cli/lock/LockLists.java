@@ -160,7 +160,7 @@ final class LockLists {
     }
 
     /** The wait-for graph. */
-    @Command(name = "graph", description = "Who waits for whom, over which lock.")
+    @Command(name = "graph", description = "Show which owner waits for which other owner, and for which lock.")
     static final class LockGraph implements Callable<Integer> {
         /** How the graph is written. */
         enum Form {
@@ -172,7 +172,7 @@ final class LockLists {
         @Option(
                 names = {"-o", "--output"},
                 paramLabel = "text|json|mermaid",
-                description = "How the graph is written: ${COMPLETION-CANDIDATES} (default text).")
+                description = "The format of the graph: ${COMPLETION-CANDIDATES} (default text).")
         private Form form = Form.text;
 
         @Mixin

@@ -30,9 +30,9 @@ abstract class LockRun extends ClientCommand {
     /** The same as {@code lock} without a subcommand. */
     @Command(
             name = "run",
-            description =
-                    "Hold it, renewing, while COMMAND runs, with its fence in CONCORDAT_FENCE; end COMMAND before the"
-                            + " lease ends when the lock cannot be kept. Exits with the status of COMMAND.")
+            description = "Hold and renew a lock while COMMAND runs. COMMAND gets the fence in CONCORDAT_FENCE."
+                    + " If the lock cannot be kept, COMMAND is ended before the lease ends. Exits with the"
+                    + " status of COMMAND.")
     static final class Run extends LockRun {}
 
     /** The arguments of a command need not be text. */
@@ -48,7 +48,7 @@ abstract class LockRun extends ClientCommand {
             paramLabel = "NAME -- COMMAND",
             arity = "0..*",
             converter = Unchanged.class,
-            description = "The lock, and what to run.")
+            description = "The name of the lock, and the command to run.")
     private List<String> arguments = new ArrayList<>();
 
     @Option(
@@ -60,10 +60,11 @@ abstract class LockRun extends ClientCommand {
     @Option(
             names = "--grace",
             paramLabel = "TIME",
-            description = "Between TERM and KILL (default 5s; at most half of --ttl when the lock is lost).")
+            description = "The time between SIGTERM and SIGKILL (default 5s; at most half of --ttl when the lock"
+                    + " is lost).")
     private Duration grace = Duration.ofSeconds(5);
 
-    @Option(names = "-E", paramLabel = "N", description = "Exit status instead of 3 to 6.")
+    @Option(names = "-E", paramLabel = "N", description = "The exit status to use instead of 3 to 6.")
     private @Nullable Integer instead;
 
     @Option(names = "--leave-running", description = "Do not end the processes that COMMAND leaves behind.")

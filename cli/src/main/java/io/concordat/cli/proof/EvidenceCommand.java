@@ -39,8 +39,9 @@ import picocli.CommandLine.Parameters;
 /** Proofs that members are Byzantine. */
 @Command(
         name = "evidence",
-        description = "Proofs that a member is Byzantine: two statements signed by it that contradict each other."
-                + " Asks the nodes that run, and reads the directories of those that do not.",
+        description = "List or export evidence that a member is Byzantine: two contradictory statements that it"
+                + " has signed. The command asks the running nodes, and reads the directories of stopped"
+                + " nodes.",
         footer = {
             "",
             "Examples:",
@@ -49,7 +50,11 @@ import picocli.CommandLine.Parameters;
             "  concordat evidence export evidence.json && concordat verify evidence.json --keys my/cluster.toml"
         })
 public final class EvidenceCommand {
-    @Command(name = "ls", description = "One line per piece: who signed both, in which view, and who keeps it.")
+    @Command(
+            name = "ls",
+            description =
+                    "List the evidence, one case per line: which member signed both statements, in which view, and"
+                            + " which node stores them.")
     void ls(@Mixin Source source, @Mixin ClientOptions target, @Mixin Output output) throws IOException {
         output.list(Collected.from(source.node, target).stream()
                 .flatMap(group -> group.list().stream())
@@ -58,12 +63,13 @@ public final class EvidenceCommand {
 
     @Command(
             name = "export",
-            description = "Write all of it into a file, one piece a line, which `verify FILE --keys` checks anywhere.")
+            description = "Write all evidence to a file, one case per line. `verify FILE --keys` can check that"
+                    + " file on any machine.")
     void export(
             @Parameters(
                             paramLabel = "FILE",
                             converter = PathArguments.Destination.class,
-                            description = "Is replaced; - for stdout.")
+                            description = "The file to write or replace; - for stdout.")
                     Path file,
             @Mixin Source source,
             @Mixin ClientOptions target,
@@ -88,7 +94,7 @@ public final class EvidenceCommand {
         @Option(
                 names = "--node",
                 paramLabel = "DIR/node-I",
-                description = "Read this stopped node's directory, or a copy of it, and nothing else.")
+                description = "Read only the directory of this stopped node, or a copy of that directory.")
         private @Nullable Path node;
     }
 

@@ -37,9 +37,9 @@ import picocli.CommandLine.Parameters;
 /** A stopped node's directory, or a file of proofs, checked without changing a byte. */
 @Command(
         name = "verify",
-        description = "Check a stopped node's directory, or a copy of it, byte by byte and, where members sign what"
-                + " they agree on, signature by signature; or check a backup, a receipt or exported evidence."
-                + " Needs no node, only keys.",
+        description = "Check a backup, a receipt, exported evidence, or the directory of a stopped node (or a"
+                + " copy of it). It checks every byte and, under PBFT, every signature. It needs only public"
+                + " keys, and no running node.",
         footer = {
             "",
             "Examples:",
@@ -57,7 +57,8 @@ public final class VerifyCommand extends ResultCommand {
             names = "--keys",
             paramLabel = "DIR/cluster.toml",
             converter = PathArguments.Source.class,
-            description = "Whose signatures count, for a file of proofs. A node's directory brings its own copy.")
+            description = "The file with the public keys against which a file of proofs is checked. A node's"
+                    + " directory has its own copy.")
     private @Nullable Path keys;
 
     @Override

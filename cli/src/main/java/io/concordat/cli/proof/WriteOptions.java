@@ -37,8 +37,9 @@ public final class WriteOptions {
             names = "--receipt",
             paramLabel = "FILE",
             converter = PathArguments.Destination.class,
-            description = "Save what proves to others that the group executed this and what came of it (PBFT);"
-                    + " check it with `verify`. With -, it goes to stdout and the result to stderr.")
+            description = "Save a receipt, which proves to others that the group executed this command, and with"
+                    + " which result (PBFT only). Check it with `verify`. With -, the receipt goes to stdout"
+                    + " and the result to stderr.")
     private @Nullable Path file;
 
     private @Nullable OutputFile opened;
