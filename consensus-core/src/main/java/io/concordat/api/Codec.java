@@ -35,6 +35,15 @@ public interface Codec<T> {
         return null;
     }
 
+    /**
+     * This codec as it was in a {@link StateMachine#version() version} of the machine: it reads and writes exactly what
+     * the program of that version did. A {@link TypedStateMachine} uses it for its requests and replies, so several
+     * versions can share one codec. By default all versions have the same format.
+     */
+    default Codec<T> asOf(String version) {
+        return this;
+    }
+
     /** The codecs of a group. */
     record Pair<Q, R>(Codec<Q> requests, Codec<R> replies) {}
 }

@@ -3,11 +3,16 @@ package io.concordat.api;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine whose commands, queries and replies are values instead of bytes. {@link TypedGroup} is its client
  * side. The rules of {@link StateMachine} hold: equal commands on equal states give equal replies.
+ *
+ * <p>A new version can extend the old machine and share its codec, because each version uses the codec {@link
+ * Codec#asOf as of} its own {@link #version}.
  *
  * @param <Q> commands and queries, usually a sealed interface with a record for each
  * @param <R> replies
@@ -16,12 +21,26 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
     static final int REPLY = 0;
     static final int MALFORMED = 1;
 
-    private final Codec<Q> requests;
-    private final CheckedCodec<R> replies;
+    private final Codec.Pair<Q, R> ofAllVersions;
+    private @Nullable OwnCodecs<Q, R> own;
+
+    private record OwnCodecs<Q, R>(Codec<Q> requests, CheckedCodec<R> replies) {}
 
     protected TypedStateMachine(Codec.Pair<Q, R> codec) {
-        this.requests = codec.requests();
-        this.replies = new CheckedCodec<>(codec.replies(), "replies");
+        this.ofAllVersions = Objects.requireNonNull(codec, "codec");
+    }
+
+    /** Chosen at the first use, because {@link #version} may depend on fields that the constructor sets later. */
+    private OwnCodecs<Q, R> codecs() {
+        OwnCodecs<Q, R> chosen = own;
+        if (chosen == null) {
+            String version = version();
+            chosen = new OwnCodecs<>(
+                    ofAllVersions.requests().asOf(version),
+                    new CheckedCodec<>(ofAllVersions.replies().asOf(version), "replies"));
+            own = chosen;
+        }
+        return chosen;
     }
 
     /** Executes one command. After an exception its changes are undone and the caller gets {@code FAILED}. */
@@ -53,7 +72,7 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
     /** A request that cannot be read does not reach the machine, and its sender is told so. */
     private Access access(Bytes bytes, Function<Q, Access> machine) {
         try {
-            return machine.apply(requests.decode(bytes));
+            return machine.apply(codecs().requests().decode(bytes));
         } catch (MalformedException e) {
             return Access.NONE;
         }
@@ -72,7 +91,7 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
     private Bytes serve(Bytes bytes, Function<Q, R> machine) {
         Q request;
         try {
-            request = requests.decode(bytes);
+            request = codecs().requests().decode(bytes);
         } catch (MalformedException e) {
             return malformed(e);
         }
@@ -82,7 +101,8 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
             // A null request is not refused earlier: a machine may answer it, and logged commands keep their results.
             if (request == null) {
                 throw new IllegalStateException(
-                        "the codec of requests (" + requests.getClass().getName()
+                        "the codec of requests ("
+                                + codecs().requests().getClass().getName()
                                 + ") returned null from decode; throw MalformedException for unreadable bytes",
                         e);
             }
@@ -92,11 +112,11 @@ public abstract class TypedStateMachine<Q, R> implements StateMachine {
 
     /** As {@link Expiry#publishChange}: listeners decode this change like one of a client. */
     protected void publishChange(Expiry at, Q command, R reply) {
-        at.publishChange(requests.encode(command), reply(reply));
+        at.publishChange(codecs().requests().encode(command), reply(reply));
     }
 
     private Bytes reply(R reply) {
-        Bytes bytes = replies.encode(reply);
+        Bytes bytes = codecs().replies().encode(reply);
         return new ByteWriter(1 + bytes.length()).u8(REPLY).raw(bytes).toBytes();
     }
 

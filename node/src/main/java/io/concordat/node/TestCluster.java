@@ -85,6 +85,9 @@ public final class TestCluster implements AutoCloseable {
     private final ExecutorService callbacks = Executors.newCachedThreadPool(ClusterConnection::callbackThread);
     private final LocalClients clients;
     private final AtomicBoolean comparesAtClose = new AtomicBoolean();
+    /** The rest of what {@link #advanceTime} may add. Cluster time counts nanoseconds in a long. */
+    private Duration skippable = Duration.ofDays(36_525);
+
     private boolean closed;
 
     private TestCluster(LocalSetup setup, SortedMap<String, IntFunction<Supplier<StateMachine>>> program) {
@@ -296,6 +299,33 @@ public final class TestCluster implements AutoCloseable {
             Thread.sleep(5);
         }
         throw new IllegalStateException("no leader within " + ELECTION + "; running are " + running.keySet());
+    }
+
+    /**
+     * Moves the cluster time of all groups forward at once, so that the test of a timeout need not wait for it. Returns
+     * when each group has run the timers that became due. They all see the new time, as after a long pause.
+     *
+     * <p>Sessions stay open, as if their clients had renewed them meanwhile. Election timers and the timeouts of calls
+     * keep their real time.
+     *
+     * @throws IllegalArgumentException if {@code time} is negative, or all calls together exceed 100 years
+     * @throws ClientException if a group has no quorum. The time has moved nevertheless, and the timers run later
+     */
+    public void advanceTime(Duration time) {
+        List<String> groups = clients.groupNames();
+        synchronized (this) {
+            if (time.isNegative() || time.compareTo(skippable) > 0) {
+                throw new IllegalArgumentException(
+                        "cluster time can advance by 0 to " + skippable.toDays() + " days, not by " + time);
+            }
+            skippable = skippable.minus(time);
+            groups.forEach(group -> diagnosed(group).time.skip(time.toNanos()));
+        }
+        // Timers run at the start of a batch. Opening a session is a batch that needs no command of the machine.
+        groups.stream()
+                .map(group -> clients.group(group).client().openSession(ELECTION, ELECTION))
+                .toList()
+                .forEach(session -> await(await(session).close(ELECTION)));
     }
 
     /** Stops a member; what it has stored stays. */

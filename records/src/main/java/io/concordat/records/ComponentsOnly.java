@@ -33,9 +33,11 @@ final class ComponentsOnly extends BeanSerializerModifier {
     private static final long serialVersionUID = 1L;
 
     private final Form form;
+    private final transient MachineVersion version;
 
-    ComponentsOnly(Form form) {
+    ComponentsOnly(Form form, MachineVersion version) {
         this.form = form;
+        this.version = version;
     }
 
     static AccessorNamingStrategy.Provider naming() {
@@ -61,6 +63,9 @@ final class ComponentsOnly extends BeanSerializerModifier {
         List<BeanPropertyWriter> kept = new ArrayList<>();
         for (BeanPropertyWriter writer : writers) {
             String name = javaNames.getOrDefault(writer.getName(), "");
+            if (version.lacksComponent(type, name)) {
+                continue;
+            }
             if (writer.isUnwrapping() || writer.getAnnotation(JsonAnyGetter.class) != null) {
                 kept.add(writer);
             } else if (Classes.hasComponent(type, name)) {

@@ -22,7 +22,7 @@ final class Mappers {
     private Mappers() {}
 
     /** A mapper shares no cache with others: it would keep the classes of an unloaded application alive. */
-    static ObjectMapper create(Class<?> root, Form form) {
+    static ObjectMapper create(Class<?> root, Form form, MachineVersion version) {
         CBORFactory factory = CBORFactory.builder()
                 // The table of names is shared by all requests of a process: with it the result of one would depend
                 // on those before it, and replicas would differ.
@@ -33,17 +33,24 @@ final class Mappers {
         LookupCache<Object, JavaType> types = new LRUMap<>(16, 200);
         return CBORMapper.builder(factory)
                 .typeFactory(TypeFactory.defaultInstance().withCache(types).withClassLoader(root.getClassLoader()))
-                .annotationIntrospector(new SealedTypes() {
+                .annotationIntrospector(new SealedTypes(version) {
                     private static final long serialVersionUID = 1L;
 
                     @Override
                     public JsonInclude.Value findPropertyInclusion(Annotated annotated) {
                         return form == Form.PLAIN ? super.findPropertyInclusion(annotated) : JsonInclude.Value.empty();
                     }
+
+                    @Override
+                    public Object findDeserializer(Annotated annotated) {
+                        LaterComponent skipped = LaterComponent.of(annotated, version);
+                        return skipped == null ? super.findDeserializer(annotated) : skipped;
+                    }
                 })
                 .accessorNaming(ComponentsOnly.naming())
                 .addHandler(new FormerSealedTypes())
-                .addModule(new SimpleModule("components").setSerializerModifier(new ComponentsOnly(form)))
+                .addModule(new SimpleModule("components").setSerializerModifier(new ComponentsOnly(form, version)))
+                .addModule(new SimpleModule("constants").setDeserializerModifier(new LaterConstants(version)))
                 .addModule(new ScalarTypes())
                 .addModule(new OptionalTypes())
                 .addModule(new SetsAndMaps(form))

@@ -8,6 +8,7 @@ import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,19 +33,26 @@ import org.jspecify.annotations.Nullable;
  * <p>Schema evolution: a new component of a record is null, 0, false or an empty optional in older bytes; set another
  * default in the compact constructor. Components that a reader does not have are skipped. Names of records and
  * components are part of the format. A change that gives a stored value or a reply other bytes needs a new {@link
- * io.concordat.api.StateMachine#version()}.
+ * io.concordat.api.StateMachine#version()}; mark what it adds with {@link Since}.
  */
 public final class RecordCodec<T> implements Codec<T> {
     private static final Bytes CBOR_NULL = Bytes.fromHex("f6");
-    private static final PerClass<RecordCodec<?>> CODECS = new PerClass<>(type -> new RecordCodec<>(type));
+    private static final PerClass<RecordCodec<?>> CODECS =
+            new PerClass<>(type -> new RecordCodec<>(type, MachineVersion.NEWEST));
 
     private final Class<T> type;
     private final ObjectReader reader;
     private final Map<Form, ObjectWriter> writers = new ConcurrentHashMap<>();
+    private final MachineVersion version;
+    private final List<Class<?>> parts;
+    private final Map<String, RecordCodec<T>> byVersion = new ConcurrentHashMap<>();
 
-    private RecordCodec(Class<T> type) {
-        ObjectMapper mapper = Mappers.create(type, Form.PLAIN);
-        new TypeCheck(mapper).check(mapper.constructType(type), type.getSimpleName());
+    private RecordCodec(Class<T> type, MachineVersion version) {
+        ObjectMapper mapper = Mappers.create(type, Form.PLAIN, version);
+        TypeCheck check = new TypeCheck(mapper);
+        check.check(mapper.constructType(type), type.getSimpleName());
+        this.parts = check.classes();
+        this.version = version;
         this.type = type;
         this.reader = mapper.readerFor(type);
         writers.put(Form.PLAIN, mapper.writerFor(type));
@@ -66,6 +74,20 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
+     * This codec without the parts that are marked with a later {@link Since}. It refuses later cases and enum
+     * constants. It skips later components when it reads, and leaves them out when it writes; a value in which such a
+     * component differs from its default cannot be encoded.
+     */
+    @Override
+    public RecordCodec<T> asOf(String machineVersion) {
+        RecordCodec<T> whole = of(type);
+        return whole.byVersion.computeIfAbsent(machineVersion, name -> {
+            MachineVersion earlier = new MachineVersion(name);
+            return whole.parts.stream().anyMatch(earlier::lacksPartOf) ? new RecordCodec<>(type, earlier) : whole;
+        });
+    }
+
+    /**
      * Reads the bytes back before it returns them: constructors, annotations and components of type {@code Object} can
      * change a value in ways that its type does not show.
      *
@@ -80,15 +102,21 @@ public final class RecordCodec<T> implements Codec<T> {
             return DeepStack.ifNeeded(() -> write(value));
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
-                    "a " + value.getClass().getName() + " cannot be encoded: " + explain(e), e);
+                    "a " + value.getClass().getName() + " cannot be encoded" + inVersion() + ": " + explain(e), e);
         }
+    }
+
+    private String inVersion() {
+        return version.name() == null
+                ? ""
+                : " in version " + version.name() + ", which lacks what a later @Since marks";
     }
 
     private Bytes write(T value) throws IOException {
         Difference difference = null;
         for (Form form : Form.values()) {
-            ObjectWriter writer =
-                    writers.computeIfAbsent(form, f -> Mappers.create(type, f).writerFor(type));
+            ObjectWriter writer = writers.computeIfAbsent(
+                    form, f -> Mappers.create(type, f, version).writerFor(type));
             Bytes bytes = CanonicalGenerator.encode(writer, value);
             difference = new ValueComparison().compare(value, read(bytes));
             if (difference == null) {

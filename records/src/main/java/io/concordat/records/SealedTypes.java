@@ -23,6 +23,12 @@ class SealedTypes extends JacksonAnnotationIntrospector {
     private static final Set<Class<?>> NAMED_IN_JDK =
             Set.of(String.class, Integer.class, Long.class, Float.class, Double.class);
 
+    private final transient MachineVersion version;
+
+    SealedTypes(MachineVersion version) {
+        this.version = version;
+    }
+
     @Override
     public @Nullable TypeResolverBuilder<?> findTypeResolver(
             MapperConfig<?> config, AnnotatedClass type, JavaType base) {
@@ -55,8 +61,11 @@ class SealedTypes extends JacksonAnnotationIntrospector {
         return new ArrayList<>(cases.values());
     }
 
-    private static void collect(Class<?> type, Map<String, NamedType> cases) {
+    private void collect(Class<?> type, Map<String, NamedType> cases) {
         for (Class<?> each : type.getPermittedSubclasses()) {
+            if (version.lacks(each)) {
+                continue;
+            }
             if (hasCases(each)) {
                 collect(each, cases);
                 continue;

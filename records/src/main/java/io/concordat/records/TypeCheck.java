@@ -56,6 +56,11 @@ final class TypeCheck {
         });
     }
 
+    /** All types that {@link #check} has found in its root. */
+    List<Class<?>> classes() {
+        return seen.stream().<Class<?>>map(JavaType::getRawClass).toList();
+    }
+
     private void visit(JavaType type, String path, Map<JavaType, String> paths) {
         if (!seen.add(type)) {
             return;

@@ -11,6 +11,7 @@ import io.concordat.api.StateMachine.Frozen;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.diagnosis.WriteComparison.Write;
+import io.concordat.engine.internal.execution.SkipsTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -22,11 +23,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A user's state machine in a test. It behaves as before, and reports its writes and its exceptions. */
-public final class DiagnosedMachine implements StateMachine {
+public final class DiagnosedMachine implements StateMachine, SkipsTime {
     private final StateMachine machine;
     private final int member;
     private final WriteComparison comparison;
     private final Consumer<FailedCall> failures;
+    private final SkipsTime time;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
     private @Nullable Bytes lastCommand;
     private long clusterNanos = -1;
@@ -36,11 +38,21 @@ public final class DiagnosedMachine implements StateMachine {
     private boolean timersKnown;
 
     public DiagnosedMachine(
-            StateMachine machine, int member, WriteComparison comparison, Consumer<FailedCall> failures) {
+            StateMachine machine,
+            int member,
+            WriteComparison comparison,
+            Consumer<FailedCall> failures,
+            SkipsTime time) {
         this.machine = Objects.requireNonNull(machine, "the supplier of the state machine returned null");
         this.member = member;
         this.comparison = comparison;
         this.failures = failures;
+        this.time = time;
+    }
+
+    @Override
+    public long skippedNanos(long index) {
+        return time.skippedNanos(index);
     }
 
     @Override

@@ -21,6 +21,9 @@ final class CurrentCommand implements Command {
     private final GroupRights rights;
     private Sessions sessions;
     private long clusterNanos;
+    /** See {@link SkipsTime}; 0 outside tests. */
+    private long skippedNanos;
+
     private long index;
     private Bytes session = Bytes.EMPTY;
     private Bytes bytes = Bytes.EMPTY;
@@ -51,6 +54,14 @@ final class CurrentCommand implements Command {
         index = batchIndex;
         clusterNanos = effectiveNanos;
         renewed = Bytes.EMPTY;
+    }
+
+    void skipped(long nanos) {
+        skippedNanos = nanos;
+    }
+
+    long skippedNanos() {
+        return skippedNanos;
     }
 
     void command(Bytes ofSession, long commandNumber, Bytes commandBytes) {
@@ -93,9 +104,10 @@ final class CurrentCommand implements Command {
     public long sessionDeadline(Bytes id) {
         Session meant = sessions.find(id);
         if (meant == null) {
-            return clusterNanos;
+            return clusterNanos();
         }
-        return id.equals(renewed) ? meant.deadlineIfRenewed(clusterNanos) : meant.deadline;
+        long agreed = id.equals(renewed) ? meant.deadlineIfRenewed(clusterNanos) : meant.deadline;
+        return Math.min(agreed, Long.MAX_VALUE - skippedNanos) + skippedNanos;
     }
 
     @Override
@@ -114,7 +126,7 @@ final class CurrentCommand implements Command {
 
     @Override
     public long clusterNanos() {
-        return clusterNanos;
+        return clusterNanos + skippedNanos;
     }
 
     @Override

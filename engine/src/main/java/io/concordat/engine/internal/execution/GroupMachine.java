@@ -125,7 +125,7 @@ public final class GroupMachine {
             feed.restarted(facts.index());
             changes.publishTo(feed);
         }
-        user.settled(facts.index(), facts.effectiveNanos());
+        user.settled();
     }
 
     /** As {@link #publishChangesTo}, for a state that continues from the last one that {@code feed} has seen. */
@@ -136,7 +136,7 @@ public final class GroupMachine {
                 changes.addUnlisted();
             }
         }
-        user.settled(facts.index(), facts.effectiveNanos());
+        user.settled();
     }
 
     /** Must be called before a batch with a change is executed. */
@@ -241,6 +241,7 @@ public final class GroupMachine {
         rules.prepare(state);
         long now = Math.max(facts.effectiveNanos(), batch.proposedNanos());
         execution.batch(batch.index(), now);
+        user.followSkippedTime();
         HeldResults results = new HeldResults(batch.bundles().size(), early);
         FrozenState before = state.freeze();
         if (!execute(batch, now, results, false)) {
@@ -255,8 +256,8 @@ public final class GroupMachine {
         user.recordStore();
         state.writable(false);
         broken = false;
-        changes.publish(batch.index(), now);
-        user.settled(batch.index(), now);
+        changes.publish(batch.index(), execution.clusterNanos());
+        user.settled();
         for (Bundle bundle : batch.bundles()) {
             if (bundle.kind() == Bundle.Kind.QUERY && awaited.test(bundle)) {
                 results.add(answer(bundle));
@@ -463,7 +464,7 @@ public final class GroupMachine {
      */
     public Bytes query(Bytes query) {
         Invariant.check(!broken, "a query of a state whose last batch failed");
-        return user.query(new Query(query, facts.effectiveNanos(), facts.index()));
+        return user.query(new Query(query, facts.effectiveNanos() + execution.skippedNanos(), facts.index()));
     }
 
     /** Cluster time of the next expiry, of a session or of the user's machine; {@link Long#MAX_VALUE} for never. */

@@ -59,6 +59,14 @@ public final class UserMachine {
             store.opened(machine);
         }
         moment.drop();
+        followSkippedTime();
+    }
+
+    /** Call it whenever the index of the batch has changed. */
+    void followSkippedTime() {
+        if (machine instanceof SkipsTime test) {
+            moment.skipped(test.skippedNanos(moment.index()));
+        }
     }
 
     /** The commands of a batch are executed. A failure stops the replica. */
@@ -163,18 +171,18 @@ public final class UserMachine {
         return copy;
     }
 
-    /** As {@link StateMachine#settled}. */
-    void settled(long index, long clusterNanos) {
+    /** Calls {@link StateMachine#settled} for the present batch. */
+    void settled() {
         if (!calls.settles()) {
             return;
         }
         try {
             calls.reading("settled", () -> {
-                machine.settled(index, clusterNanos);
+                machine.settled(moment.index(), moment.clusterNanos());
                 return true;
             });
         } catch (MachineFailure e) {
-            calls.report(e, index, "Readers in this process may see an older state.");
+            calls.report(e, moment.index(), "Readers in this process may see an older state.");
         }
     }
 
@@ -206,7 +214,9 @@ public final class UserMachine {
     OptionalLong nextDeadline(boolean keepWrites) {
         state.mark();
         try {
-            return OptionalLong.of(keepWrites ? calls.writing("nextDeadline", machine::nextDeadline) : tryDeadline());
+            long deadline = keepWrites ? calls.writing("nextDeadline", machine::nextDeadline) : tryDeadline();
+            return OptionalLong.of(
+                    deadline <= 0 || deadline == Long.MAX_VALUE ? deadline : deadline - moment.skippedNanos());
         } catch (MachineFailure e) {
             e.rethrowIfLocal();
             if (store != null) {

@@ -23,6 +23,9 @@ public final class GroupDiagnosis {
     private static final Map<String, Set<String>> METHODS_BY_CODE =
             Map.of("FAILED", Set.of("apply", "nextDeadline", "keyedOnly"), "INTERNAL", Set.of("query"));
 
+    /** The watched machines get their time from here. */
+    public final SkippedTime time = new SkippedTime();
+
     private final WriteComparison writes = new WriteComparison(Printable::of);
     private final Deque<FailedCall> failures = new ArrayDeque<>();
 
@@ -31,7 +34,7 @@ public final class GroupDiagnosis {
         if (!beginsEmpty) {
             writes.skipFirstOpen(member);
         }
-        return () -> new DiagnosedMachine(machines.get(), member, writes, this::failed);
+        return () -> new DiagnosedMachine(machines.get(), member, writes, this::failed, time);
     }
 
     private synchronized void failed(FailedCall call) {

@@ -88,6 +88,11 @@ public final class LocalClients implements AutoCloseable {
         return setup.changes() ? new ClusterClient(first, known) : new ClusterClient(first);
     }
 
+    public synchronized List<String> groupNames() {
+        connect();
+        return List.copyOf(groups.keySet());
+    }
+
     public synchronized ClientGroup group(String name) {
         if (!groups.containsKey(name)) {
             connect();

@@ -33,7 +33,7 @@ public final class MachineInvariants {
         if (continues) {
             writes.skipFirstOpen(node);
         }
-        return new DiagnosedMachine(machine, node, writes, this::failed);
+        return new DiagnosedMachine(machine, node, writes, this::failed, index -> 0);
     }
 
     private void failed(FailedCall call) {

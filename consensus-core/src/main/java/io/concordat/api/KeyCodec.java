@@ -1,0 +1,26 @@
+package io.concordat.api;
+
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+
+/**
+ * A codec for the keys of a {@link SortedStateMap}. The encoded keys, compared as unsigned bytes, must sort as the keys
+ * themselves do. {@code RecordKeyCodec} in the artifact {@code concordat-records} makes one for records and other
+ * common types.
+ */
+public interface KeyCodec<K> extends Codec<K> {
+    /** Signed numbers in ascending order. */
+    KeyCodec<Long> LONG = new KeyCodec<>() {
+        @Override
+        public Bytes encode(Long key) {
+            return new ByteWriter(Long.BYTES).u64(key ^ Long.MIN_VALUE).toBytes();
+        }
+
+        @Override
+        public Long decode(Bytes bytes) throws MalformedException {
+            return ByteReader.all(bytes, in -> in.raw(Long.BYTES).u64(0) ^ Long.MIN_VALUE);
+        }
+    };
+}

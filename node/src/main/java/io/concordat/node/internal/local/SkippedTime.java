@@ -1,0 +1,26 @@
+package io.concordat.node.internal.local;
+
+import io.concordat.engine.internal.execution.SkipsTime;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The time that a test has skipped in one group. All members share it. A skip begins with a batch that no member has
+ * executed yet, so members that lag or restart execute every batch at the same time as the others. Thread-safe.
+ */
+public final class SkippedTime implements SkipsTime {
+    /** The sum of all skips, by the first batch that has it. */
+    private final TreeMap<Long, Long> totals = new TreeMap<>(Map.of(0L, 0L));
+
+    private long newestIndex;
+
+    @Override
+    public synchronized long skippedNanos(long index) {
+        newestIndex = Math.max(newestIndex, index);
+        return totals.floorEntry(index).getValue();
+    }
+
+    public synchronized void skip(long nanos) {
+        totals.put(newestIndex + 1, totals.lastEntry().getValue() + nanos);
+    }
+}

@@ -1,0 +1,150 @@
+package io.concordat.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Query;
+import io.concordat.api.StateMachine;
+import io.concordat.api.TypedStateMachine;
+import io.concordat.bytes.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** During a rolling restart, version 1 runs in the old program and in the new one. Both must give the same bytes. */
+@SuppressWarnings("SameNameButDifferent") // The names are part of the bytes, so both programs need the same ones.
+class SinceTest {
+    interface OldProgram {
+        sealed interface Request {}
+
+        record Add(String id, Kind kind) implements Request {}
+
+        record Several(List<Request> parts, Map<Kind, Integer> weights) implements Request {}
+
+        enum Kind {
+            MAIL,
+            PRINT
+        }
+
+        enum Ask implements Request {
+            COUNT
+        }
+    }
+
+    sealed interface Request {}
+
+    record Add(
+            String id,
+            Kind kind,
+            @Since("2") int priority,
+            @Since("2") String queue,
+            @Since("10") Optional<Request> then)
+            implements Request {
+        Add {
+            queue = queue == null ? "usual" : queue;
+        }
+    }
+
+    record Several(List<Request> parts, Map<Kind, Integer> weights) implements Request {}
+
+    @Since("2")
+    record Cancel(String id) implements Request {}
+
+    @Since("2")
+    sealed interface Maintenance extends Request {}
+
+    record Purge() implements Maintenance {}
+
+    enum Kind {
+        MAIL,
+        @Since("2")
+        FAX,
+        PRINT
+    }
+
+    enum Ask implements Request {
+        COUNT,
+        @Since("2")
+        OLDEST
+    }
+
+    private static final RecordCodec<Request> CODEC = RecordCodec.of(Request.class);
+    private static final Add URGENT = new Add("a", Kind.MAIL, 9, "fast", Optional.empty());
+    private static final Add CHAINED = new Add("a", Kind.PRINT, 0, null, Optional.of(new Cancel("b")));
+    private static final List<Request> OF_VERSION_2 = List.of(
+            URGENT,
+            new Add("a", Kind.FAX, 0, null, Optional.empty()),
+            new Cancel("a"),
+            new Purge(),
+            Ask.COUNT,
+            Ask.OLDEST,
+            new Several(List.of(URGENT, Ask.COUNT), Map.of(Kind.PRINT, 1, Kind.MAIL, 2)),
+            new Several(List.of(new Cancel("a")), Map.of()),
+            new Several(List.of(), Map.of(Kind.FAX, 1)));
+
+    @Test
+    void versionOneAnswersExactlyAsTheOldProgram() {
+        StateMachine old = new Echo<>(RecordCodec.of(OldProgram.Request.class), "1");
+        StateMachine shared = new Echo<>(CODEC, "1");
+        for (Request request : OF_VERSION_2) {
+            assertThat(ask(shared, request)).as("%s", request).isEqualTo(ask(old, request));
+        }
+        assertThat(ask(shared, CHAINED)).isEqualTo(ask(old, CHAINED));
+        assertThat(OF_VERSION_2.stream().filter(request -> ask(shared, request).length() > 1))
+                .hasSize(3);
+    }
+
+    @Test
+    void aLaterVersionHasWhatWasAddedUpToIt() throws Exception {
+        for (Request request : OF_VERSION_2) {
+            assertThat(CODEC.asOf("2").decode(CODEC.encode(request))).isEqualTo(request);
+        }
+        assertThat(CODEC.asOf("9").decode(CODEC.encode(CHAINED)))
+                .isEqualTo(new Add("a", Kind.PRINT, 0, null, Optional.empty()));
+        assertThat(CODEC.asOf("1").asOf("10")).isSameAs(CODEC);
+    }
+
+    @Test
+    void anEarlierVersionCannotWriteWhatItLacks() {
+        for (Request request : List.of(URGENT, new Cancel("a"), Ask.OLDEST)) {
+            assertThatThrownBy(() -> CODEC.asOf("1").encode(request))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("cannot be encoded in version 1");
+        }
+    }
+
+    private static Bytes ask(StateMachine machine, Request request) {
+        return machine.query(new Query(CODEC.encode(request), 0, 0));
+    }
+
+    private static final class Echo<T> extends TypedStateMachine<T, T> {
+        private final String version;
+
+        Echo(Codec<T> codec, String version) {
+            super(new Codec.Pair<>(codec, codec));
+            this.version = version;
+        }
+
+        @Override
+        public String version() {
+            return version;
+        }
+
+        @Override
+        public void open(KeyedState state) {}
+
+        @Override
+        protected T execute(T command, Command context) {
+            return command;
+        }
+
+        @Override
+        protected T answer(T query, Query context) {
+            return query;
+        }
+    }
+}
