@@ -32,6 +32,7 @@ import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,6 +51,23 @@ import java.util.stream.Stream;
  */
 final class CompareWithEtcd {
     private static final int ROUND = 100;
+    /** Ends of a put: wrong wire types, unknown fields, the field 0, and fields that are cut short or too long. */
+    private static final List<String> ENDINGS = List.of(
+            "0801",
+            "1a00",
+            "1d00000000",
+            "2200",
+            "2002",
+            "7801",
+            "7a0161",
+            "7b7c",
+            "7c",
+            "7e",
+            "0000",
+            "0a0561",
+            "1880",
+            "18ffffffffffffffffffff01",
+            "0affffffff0f");
 
     private final RawClient etcd;
     private final RawClient ours;
@@ -102,6 +120,7 @@ final class CompareWithEtcd {
         IntStream.range(0, 3).forEach(i -> createWatcher());
         IntStream.range(0, ROUND).forEach(i -> request());
         IntStream.range(0, ROUND / 4).forEach(i -> throughGateway());
+        IntStream.range(0, ROUND / 20).forEach(i -> malformed());
         large();
         compareEvents();
         while (watchers.size() > 8) {
@@ -136,6 +155,22 @@ final class CompareWithEtcd {
         same(outcome.request(), outcome.theirs(), outcome.own());
         requests++;
         errors += outcome.own().startsWith("200") ? 0 : 1;
+    }
+
+    /** The texts for bytes that are no request are Go's in etcd, so only their status is compared. */
+    private void malformed() {
+        ByteString put = draw().put().toByteString();
+        ByteString damaged = random.nextInt(4) == 0
+                ? put.substring(0, random.nextInt(put.size() + 1))
+                : put.concat(ByteString.fromHex(ENDINGS.get(random.nextInt(ENDINGS.size()))));
+        Function<RawClient, String> answer =
+                client -> client.callWithBytes("KV/Put", damaged, PutResponse.getDefaultInstance())
+                        .nextText()
+                        .replaceFirst("(?s)^INTERNAL .*", "INTERNAL");
+        String own = answer.apply(ours);
+        same("KV/Put " + HexFormat.of().formatHex(damaged.toByteArray()), answer.apply(etcd), own);
+        requests++;
+        errors += own.matches("[A-Z_]{4,}( .*)?") ? 1 : 0;
     }
 
     /** Below the limit of a write, between it and that of gRPC, and beyond both. */

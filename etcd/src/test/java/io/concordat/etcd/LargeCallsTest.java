@@ -173,6 +173,19 @@ class LargeCallsTest {
         }
     }
 
+    @Test
+    void E06_aConditionWithAWrongWireTypeIsRefusedAndNotSkipped() {
+        client.put("key: 'a' value: '1'");
+        ByteString delete = Texts.parse(
+                        TxnRequest.getDefaultInstance(), "success { request_delete_range { key: 'a' } }")
+                .toByteString();
+        ByteString numberAsCondition = ByteString.fromHex("0801");
+        assertThat(client.callWithBytes("KV/Txn", numberAsCondition.concat(delete), TxnResponse.getDefaultInstance())
+                        .nextText())
+                .isEqualTo("INTERNAL grpc: error unmarshalling request: wrong wire type 0 for the field compare");
+        assertThat(client.range("key: 'a'")).contains("count: 1");
+    }
+
     /** With a length, the body is only announced. */
     private Socket post(String path, String body, int announced) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());

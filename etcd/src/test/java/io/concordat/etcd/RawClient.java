@@ -30,6 +30,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
+import java.io.InputStream;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -116,11 +117,33 @@ final class RawClient implements AutoCloseable {
     }
 
     /** {@code method}: without the package if that is etcdserverpb. */
-    @SuppressWarnings("unchecked") // The class of a message is its type.
     <R extends Message> Exchange<R> open(String method, R response, boolean needsLeader) {
+        return open(method, ProtoLiteUtils.<Message>marshaller(Empty.getDefaultInstance()), response, needsLeader);
+    }
+
+    /** Sends bytes that need not be a message. */
+    <R extends Message> Exchange<R> callWithBytes(String method, ByteString request, R response) {
+        MethodDescriptor.Marshaller<Message> fixed = new MethodDescriptor.Marshaller<>() {
+            @Override
+            public InputStream stream(Message ignored) {
+                return request.newInput();
+            }
+
+            @Override
+            public Message parse(InputStream stream) {
+                throw new UnsupportedOperationException("a client parses no request");
+            }
+        };
+        return open(method, fixed, response, false)
+                .send(Empty.getDefaultInstance())
+                .halfClose();
+    }
+
+    @SuppressWarnings("unchecked") // The class of a message is its type.
+    private <R extends Message> Exchange<R> open(
+            String method, MethodDescriptor.Marshaller<Message> requests, R response, boolean needsLeader) {
         MethodDescriptor<Message, R> descriptor = MethodDescriptor.newBuilder(
-                        ProtoLiteUtils.<Message>marshaller(Empty.getDefaultInstance()),
-                        ProtoLiteUtils.marshaller(response))
+                        requests, ProtoLiteUtils.marshaller(response))
                 .setType(MethodType.BIDI_STREAMING)
                 .setFullMethodName(method.contains(".") ? method : "etcdserverpb." + method)
                 .build();

@@ -141,10 +141,10 @@ final class Inbox {
         long count = 0;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-            if (field != null
-                    && field.getType() == FieldDescriptor.Type.MESSAGE
-                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
-                    && depth < MAX_DEPTH) {
+            if (field != null) {
+                requireWireType(field, WireFormat.getTagWireType(tag));
+            }
+            if (field != null && field.getType() == FieldDescriptor.Type.MESSAGE && depth < MAX_DEPTH) {
                 int outer = in.pushLimit(in.readRawVarint32());
                 count += 1 + countMessages(in, field.getMessageType(), depth + 1);
                 in.popLimit(outer);
@@ -155,5 +155,13 @@ final class Inbox {
             }
         }
         return count;
+    }
+
+    /** Java's parser would skip such a field, and so run a transaction without its condition. etcd refuses it. */
+    private static void requireWireType(FieldDescriptor field, int wireType) throws IOException {
+        boolean packed = field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+        if (wireType != field.getLiteType().getWireType() && !packed) {
+            throw new IOException("wrong wire type " + wireType + " for the field " + field.getName());
+        }
     }
 }
