@@ -50,7 +50,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto.version>2.5.0</corretto.version>
@@ -59,21 +59,21 @@
     <protoc.version>3.21.12</protoc.version>
     <protobuf.compile.version>3.25.8</protobuf.compile.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <tomlj.version>2.1.0</tomlj.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <tomlj.version>2.2.0</tomlj.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <grpc.version>1.85.1</grpc.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
-    <junit.version>5.14.1</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <clojure.version>1.12.3</clojure.version>
+    <clojure.version>1.12.7</clojure.version>
     <archunit.version>1.4.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <!-- Histories recorded elsewhere, and the switch that rewrites text scripts, reach the tests through this. -->

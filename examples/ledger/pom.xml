@@ -33,7 +33,7 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>1.5.18</version>
+      <version>1.6.8</version>
     </dependency>
     <dependency>
       <groupId>io.concordat</groupId>
@@ -43,7 +43,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.1</version>
+      <version>5.14.5</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
