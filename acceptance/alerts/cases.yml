@@ -76,7 +76,7 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels: {job: concordat, node: "1", group: main, severity: critical}
-            exp_annotations: {summary: "Node 1 has seen contradicting messages of a member. Run concordat evidence."}
+            exp_annotations: {summary: "Node 1 has received contradictory messages from a member. Run concordat evidence ls."}
   # The elections of a rolling restart are no alert.
   - interval: 1m
     input_series:

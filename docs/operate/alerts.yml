@@ -76,7 +76,7 @@ groups:
         expr: concordat_byzantine_reports_total > 0
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ or $labels.exported_node $labels.node }} has seen contradicting messages of a member. Run concordat evidence."
+          summary: "Node {{ or $labels.exported_node $labels.node }} has received contradictory messages from a member. Run concordat evidence ls."
 
       - alert: ConcordatFrequentLeaderChanges
         expr: max by (job, group) (changes(concordat_term[15m])) > 4

@@ -68,7 +68,7 @@ class PathsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "verify PATH,notes,is no backup",
+        "verify PATH,notes,is not a backup",
         "verify PATH,notes/,is not a directory",
         "verify PATH,missing,there is no",
         "restore PATH HOME/new,.,is a directory",

@@ -365,7 +365,8 @@ public final class ReplicaHost implements AutoCloseable {
         closeLog(() -> {});
         if (!Uninterruptibly.await(DISK_CLOSES, released::await)) {
             LOG.error(
-                    "node {}: the disk does not answer, so its directory stays locked. Check the disk.", setup.self());
+                    "node {}: the disk does not respond, so the node's directory stays locked. Check the disk.",
+                    setup.self());
             setup.transport().close();
         }
     }

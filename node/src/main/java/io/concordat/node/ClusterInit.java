@@ -228,7 +228,8 @@ public record ClusterInit(
         }
         if (basePort < 1 || basePort + PORTS_PER_NODE * nodes > 65_535) {
             throw ConfigRefused.usage(
-                    "base port " + basePort + " leaves no room", "a port from 1 to " + (65_535 - 10 * nodes));
+                    "base port " + basePort + " leaves no room for the ports of all nodes",
+                    "a port from 1 to " + (65_535 - 10 * nodes));
         }
         for (String key : List.of("listen", "http.listen")) {
             String address = settingsOf(ConfigKey.Scope.NODE).get(key);

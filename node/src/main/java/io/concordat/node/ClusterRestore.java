@@ -195,7 +195,7 @@ public final class ClusterRestore {
         long used = state.stateBytes();
         if (used > bound && bound < GroupLimits.of(saved.settings(), group).state()) {
             throw ConfigRefused.usage(
-                    "group " + group + " holds " + used + " bytes, and would be limited to " + bound, "a higher limit");
+                    "group " + group + " holds " + used + " bytes, but would be limited to " + bound, "a higher limit");
         }
         return state;
     }

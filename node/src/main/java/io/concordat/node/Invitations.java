@@ -83,7 +83,8 @@ public final class Invitations {
         try {
             return new JoinToken(admin.first(), admin.history(), key);
         } catch (IllegalArgumentException e) {
-            throw new ClientException(ErrorCode.WRONG_CONFIGURATION, "another change has withdrawn the token at once");
+            throw new ClientException(
+                    ErrorCode.WRONG_CONFIGURATION, "the token was withdrawn by another change before it could be used");
         }
     }
 
@@ -98,7 +99,7 @@ public final class Invitations {
                 .map(member -> Succession.atHome(member, admin.history()))
                 .orElseThrow(() -> new ClientException(
                         ErrorCode.NO_SUCH_NODE,
-                        "node " + node + " is none of "
+                        "node " + node + " is not among the members "
                                 + roster.members().stream()
                                         .map(MemberNames::shown)
                                         .toList()));

@@ -58,7 +58,8 @@ public final class JoinToken {
                 text.length() > MAX_LENGTH ? "" : SavedText.withoutMarks(text).replaceAll("[\\s\\h]", "");
         if (!word.startsWith(PREFIX)) {
             throw ConfigRefused.usage(
-                    "this is no join token of this release", "the word that `member add` printed: " + PREFIX + "…");
+                    "this is not a join token, or it comes from a later release",
+                    "the token that `member add` printed: " + PREFIX + "…");
         }
         try {
             ByteReader in = new ByteReader(unpacked(word.substring(PREFIX.length())));
@@ -70,7 +71,7 @@ public final class JoinToken {
         } catch (IOException | MalformedException | IllegalArgumentException | ConfigRefused e) {
             throw ConfigRefused.usage(
                     "the join token is damaged or incomplete: " + e.getMessage(),
-                    "the whole word that `member add` printed");
+                    "the whole token that `member add` printed");
         }
     }
 

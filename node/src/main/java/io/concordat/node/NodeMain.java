@@ -119,7 +119,7 @@ public final class NodeMain {
         } catch (IOException e) {
             // The configuration may be read-only.
             LoggerFactory.getLogger(NodeMain.class)
-                    .info("no pid file ({}); data/LOCK holds the pid", FileErrors.describe(e));
+                    .info("the pid file cannot be written ({}); data/LOCK contains the pid", FileErrors.describe(e));
         }
         LogRotation.start();
         String state = node.wasRemoved(ASKING) ? "removed" : "ready";

@@ -234,8 +234,8 @@ public final class RunningNode extends HostedNode {
                 followFronts();
             } catch (StartRefused | RuntimeException e) {
                 LOG.error(
-                        "Node {} cannot open a port of its new configuration: {}. It continues without it. Correct"
-                                + " the cause and restart the node.",
+                        "Node {} cannot open a port of its new configuration: {}. The node continues"
+                                + " without that port. Correct the cause and restart the node.",
                         id(),
                         e.getMessage());
             }
@@ -283,7 +283,7 @@ public final class RunningNode extends HostedNode {
                     "main", Condition.MISSING_LINK, "no connection to node " + names + ", which other members reach"));
         }
         if (conditions.isEmpty() && awaitsItsVote()) {
-            conditions.add(new Condition("main", Condition.JOINING, "it has caught up, and is no voter yet"));
+            conditions.add(new Condition("main", Condition.JOINING, "it has caught up, but is not a voter yet"));
         }
         return List.copyOf(conditions);
     }

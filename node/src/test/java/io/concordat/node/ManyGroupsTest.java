@@ -153,7 +153,12 @@ class ManyGroupsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"g|each group once", "g=1KiB|1MiB to 64GiB", "g=2MiB,g=3MiB|once", "g=much|much", "h=2MiB|no group"
+            value = {
+                "g|each group once",
+                "g=1KiB|1MiB to 64GiB",
+                "g=2MiB,g=3MiB|once",
+                "g=much|much",
+                "h=2MiB|not a group"
             })
     void aWrongLimitOfAGroupIsNamed(String value, String message) {
         Map<String, String> settings = Map.of("groups", "g", "limits.state-by-group", value);

@@ -241,7 +241,7 @@ public final class ConfigKeys {
             limit(
                     "receiving-bytes",
                     USUAL.receivingBytes(),
-                    "The most bytes that a node has received from all clients and not yet passed on to a" + " group."),
+                    "The most bytes that a node has received from all clients and not yet passed on to a group."),
             limit(
                     "outbound-bytes",
                     USUAL.outboundBytes(),

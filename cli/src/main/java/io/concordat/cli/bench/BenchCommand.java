@@ -73,8 +73,7 @@ public final class BenchCommand extends ClientCommand {
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description =
-                    "The number of clients that share the sessions. Each has its own connections (default" + " 1).")
+            description = "The number of clients that share the sessions. Each has its own connections (default 1).")
     private int clients = 1;
 
     @Option(names = "--warmup", paramLabel = "TIME", description = "How long to run before measuring (default 15s).")

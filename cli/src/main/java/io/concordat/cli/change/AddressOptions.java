@@ -22,7 +22,7 @@ final class AddressOptions {
     @Option(
             names = "--base-port",
             paramLabel = "P",
-            description = "The member's port for peers. Clients use P+1, HTTP uses P+2, and etcd clients use" + " P+3.")
+            description = "The member's port for peers. Clients use P+1, HTTP uses P+2, and etcd clients use P+3.")
     private @Nullable Integer basePort;
 
     /** @param usualPort for a host, if no port was given */
@@ -37,7 +37,8 @@ final class AddressOptions {
         }
         int port = basePort != null ? basePort : named.port() >= 0 ? named.port() : usualPort.applyAsInt(named.host());
         if (port < 1 || port > HIGHEST_BASE_PORT) {
-            throw CommandFailed.usage("base port " + port + " leaves no room", "1 to " + HIGHEST_BASE_PORT);
+            throw CommandFailed.usage(
+                    "base port " + port + " leaves no room for the node's other ports", "1 to " + HIGHEST_BASE_PORT);
         }
         return new MemberAddress(named.host(), port, port + 1);
     }

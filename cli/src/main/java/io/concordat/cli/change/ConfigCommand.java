@@ -131,7 +131,7 @@ public final class ConfigCommand {
                 .filter(home -> Files.isReadable(home.resolve(NodeFile.NAME)))
                 .toList();
         if (homes.isEmpty()) {
-            Output.say("No node.toml can be read here, so the settings of nodes are shown with their" + " defaults.");
+            Output.say("No node.toml can be read here, so the settings of nodes are shown with their defaults.");
             return Settings.NONE;
         }
         List<Settings> all =
@@ -158,7 +158,7 @@ public final class ConfigCommand {
         for (int i = 0; i < words.size(); i += 2) {
             String key = ConfigKeys.named(words.get(i)).name();
             if (i + 1 == words.size() || values.put(key, words.get(i + 1)) != null) {
-                throw CommandFailed.usage(key + " has no value, or two", "KEY VALUE, each key once");
+                throw CommandFailed.usage(key + " has no value, or is given twice", "KEY VALUE, each key once");
             }
         }
         options.apply(admin -> {

@@ -101,7 +101,7 @@ public final class JoinCommand extends ResultCommand {
         if (!output.json()) {
             Output.say(
                     parsed.promotes()
-                            ? "It becomes a voter when it has caught up; `concordat member ls` shows" + " its progress."
+                            ? "It becomes a voter when it has caught up; `concordat member ls` shows its progress."
                             : "`concordat member promote " + member.node() + "` makes it a voter.");
         }
         return 0;

@@ -66,8 +66,7 @@ public final class CounterCommands {
             @Option(
                             names = "--expire",
                             paramLabel = "TIME",
-                            description =
-                                    "In the same command, let the counter expire after TIME; 0s means" + " never.")
+                            description = "In the same command, let the counter expire after TIME; 0s means never.")
                     @Nullable
                     Duration expire,
             @Option(

@@ -39,8 +39,7 @@ import picocli.CommandLine.Option;
 /** A whole cluster in one process, a crash included. */
 @Command(
         name = "demo",
-        description =
-                "Run a real cluster in one process. It counts, takes a lock, crashes its leader, and" + " continues.",
+        description = "Run a real cluster in one process. It counts, takes a lock, crashes its leader, and continues.",
         footer = {"", "Examples:", "  concordat demo", "  concordat demo --nodes 5 --hold"})
 public final class DemoCommand extends ResultCommand {
     private static final int FAILED = 7;

@@ -18,8 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Makes a cluster's directory. */
 @Command(
         name = "init",
-        description =
-                "Create the directory of a new cluster, with its keys, cluster.toml, and one directory per" + " node.",
+        description = "Create the directory of a new cluster, with its keys, cluster.toml, and one directory per node.",
         footer = {
             "",
             "Examples:",

@@ -103,8 +103,7 @@ public final class JepsenCommand {
         @Option(
                 names = "--nodes",
                 paramLabel = "N",
-                description =
-                        "The number of nodes (default 3 for raft, 4 for pbft and with the nemesis" + " protocol).")
+                description = "The number of nodes (default 3 for raft, 4 for pbft and with the nemesis protocol).")
         private @Nullable Integer nodes;
 
         @Option(
@@ -160,8 +159,7 @@ public final class JepsenCommand {
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
-                description =
-                        "A new or empty directory for the results (default jepsen/PROTOCOL-WORKLOAD-TIME" + " here).")
+                description = "A new or empty directory for the results (default jepsen/PROTOCOL-WORKLOAD-TIME here).")
         private @Nullable Path out;
 
         /** The exit status, once it is known; for the hook that ends a process on a signal. */

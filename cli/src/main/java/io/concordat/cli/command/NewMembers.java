@@ -52,7 +52,7 @@ record NewMembers(Configuration configuration) {
         if (!joinWithSecret()) {
             Output.say("note: the secret has no power in the new cluster: "
                     + (configuration.roster().byzantine()
-                            ? "pbft cannot have one."
+                            ? "a pbft cluster cannot have a secret."
                             : "it was revoked, or the old cluster has not formed from a secret."));
         }
     }

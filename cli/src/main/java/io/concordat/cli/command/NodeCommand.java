@@ -98,7 +98,7 @@ public final class NodeCommand extends ResultCommand {
     @Option(
             names = "--flood-rate",
             paramLabel = "N",
-            description = "The messages per second that a flooding node sends to each other member (default" + " 500).")
+            description = "The messages per second that a flooding node sends to each other member (default 500).")
     private int floodRate = 500;
 
     @Option(

@@ -95,7 +95,7 @@ public final class RestoreCommand extends ResultCommand {
 
     private RestoredCluster imported(Warnings warnings) throws IOException {
         if (secret.file().isPresent()) {
-            throw ConfigRefused.usage(file + " is no backup of a cluster with a secret", "no secret");
+            throw ConfigRefused.usage(file + " is not the backup of a cluster with a secret", "no secret");
         }
         String chosen =
                 ClusterFile.protocolName(protocol != null ? protocol : settings.getOrDefault("protocol", "raft"));

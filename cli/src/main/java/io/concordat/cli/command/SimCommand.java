@@ -99,15 +99,13 @@ public final class SimCommand extends ResultCommand {
     @Option(
             names = "--only-faults",
             paramLabel = "N,…",
-            description =
-                    "Inject only the faults with these numbers. A failed seed prints the faults that it" + " needs.")
+            description = "Inject only the faults with these numbers. A failed seed prints the faults that it needs.")
     private @Nullable String onlyFaults;
 
     @Option(
             names = "--only-messages",
             paramLabel = "NAME,…",
-            description =
-                    "Let the general adversary attack only these messages, or none. --fields prints their" + " names.")
+            description = "Let the general adversary attack only these messages, or none. --fields prints their names.")
     private @Nullable String onlyMessages;
 
     @Option(names = "--fields", description = "Print how often the general adversary changed each field, by role.")
@@ -181,7 +179,7 @@ public final class SimCommand extends ResultCommand {
             names = "--byzantine",
             paramLabel = "all|LIST",
             description = {
-                "The behaviours of Byzantine replicas (pbft only), by name or as B1..B33. Each replica" + " gets one;",
+                "The behaviours of Byzantine replicas (pbft only), by name or as B1..B33. Each replica gets one;",
                 "A+B gives one replica both behaviours.",
                 "See docs/understand/simulator.md."
             })

@@ -122,7 +122,8 @@ public final class LockCalls implements ClientSession.Listener {
         if (reply instanceof LockReply.Refused refused) {
             String why = refused.code() == ErrorCode.MALFORMED
                     ? "The request is not valid. Its name has "
-                            + Bytes.utf8(name).length() + " bytes; allowed are 1 to limits.name-bytes ("
+                            + Bytes.utf8(name).length()
+                            + " bytes, but the length must be from 1 to limits.name-bytes ("
                             + Limits.DEFAULTS.nameBytes() + " by default)."
                     : refused.code().meaning();
             return new CommandFailed(refused.code(), why + " Lock: " + name, "");

@@ -57,7 +57,7 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
                     Duration.ofSeconds(Long.parseLong(value(lines, "life"))));
         } catch (IOException | IllegalArgumentException e) {
             throw CommandFailed.usage(
-                    file + " is not a session's file: " + FileErrors.describe(e), "one that acquire wrote");
+                    file + " is not a session's file: " + FileErrors.describe(e), "a file that `lock acquire` wrote");
         }
     }
 

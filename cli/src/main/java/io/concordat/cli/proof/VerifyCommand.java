@@ -128,10 +128,12 @@ public final class VerifyCommand extends ResultCommand {
 
     private int proofs(InputFile file) throws IOException {
         boolean resembles = ProofFile.resemblesProof(file);
-        String foreign = home + " is no backup, receipt or evidence";
+        String foreign = home + " is not a backup, a receipt or evidence";
         if (keys == null) {
             throw resembles
-                    ? CommandFailed.usage("verify " + home + ": whose signatures count?", "--keys DIR/cluster.toml")
+                    ? CommandFailed.usage(
+                            "verify " + home + ": the public keys to check it against are missing",
+                            "--keys DIR/cluster.toml")
                     : CommandFailed.usage(
                             foreign,
                             "a file of `backup`, --receipt or `evidence export`, not compressed;"

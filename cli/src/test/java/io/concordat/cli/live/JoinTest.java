@@ -102,7 +102,7 @@ class JoinTest {
                         third + " --name b",
                         "node 2 (b) has the name",
                         third + " --name 7",
-                        "is no number")
+                        "must not be a number")
                 .forEach((command, reason) ->
                         assertThat(cluster.json(command).exits(2).err()).contains(reason));
 

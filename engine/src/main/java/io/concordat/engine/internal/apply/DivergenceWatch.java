@@ -177,8 +177,9 @@ public final class DivergenceWatch {
         if (!differing.isEmpty() && round >= nextWarning) {
             nextWarning = round + QUIET_ROUNDS;
             LOG.warn(
-                    "group {}: {}. Too few members differ to doubt the state here. `concordat status` shows"
-                            + " `differedAt` for a member that has repaired itself.",
+                    "group {}: {}. Too few members differ to put this member's state in doubt, so it keeps"
+                            + " serving. `concordat status` shows `differedAt` for a member that has repaired"
+                            + " itself.",
                     group,
                     describe(differing));
         }

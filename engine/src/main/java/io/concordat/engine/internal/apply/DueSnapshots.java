@@ -130,7 +130,7 @@ final class DueSnapshots {
         boolean due = schedule.executed(entry, machine.keyed()) || (outdated && entry.index() % stride == 0);
         boolean requested = entry.index() == requestedAt;
         if (requested && !ready(true)) {
-            refuse("the previous snapshot is still being written, or none can be");
+            refuse("the previous snapshot is still being written, or no snapshot can be written at present");
         } else if (requested || (due && used && ready(false))) {
             take(machine);
         }
@@ -139,7 +139,7 @@ final class DueSnapshots {
     /** Takes a snapshot after the entry at {@code index}. */
     void takeAt(long index) {
         if (index <= last.index()) {
-            refuse("its index has passed");
+            refuse("the requested index has already been executed");
         } else {
             requestedAt = index;
         }
@@ -148,7 +148,7 @@ final class DueSnapshots {
     /** Takes a snapshot or refuses it; returns false while the previous one is being written. */
     boolean takeNow(GroupMachine machine) {
         if (!used) {
-            refuse("the protocol makes no use of snapshots");
+            refuse("the protocol does not use snapshots");
         } else if (writer.hasStopped()) {
             refuse("the node is stopping");
         } else if (last.index() <= epochBoundary) {

@@ -64,10 +64,10 @@ public final class FirstEpochPeers {
             equal.put(peer, node.incarnations().incarnationOf(peer));
         } else if (own != null && reported.add(peer)) {
             LOG.warn(
-                    "group {}: node {} has other limits, services or versions for epoch 0 than this node, so the two"
-                            + " exchange none of its entries. The node that has missed an edit gets the state of epoch"
-                            + " 1 from the others. If the group stays in epoch 0, give both the same cluster.toml and"
-                            + " code",
+                    "group {}: node {} has other limits, services or versions for epoch 0 than this node,"
+                            + " so the two nodes exchange no entries of that epoch. The node that has missed an edit"
+                            + " gets the state of epoch 1 from the others. If the group stays in epoch 0, give both"
+                            + " nodes the same cluster.toml and the same code",
                     group,
                     peer);
         }

@@ -113,8 +113,9 @@ public final class PeerIncarnations {
         if (!reported.compareAndSet(false, true)) {
             return null;
         }
-        return "node " + node + " has stored start " + seen.boot() + " of this node, signed by this node, and the disk,"
-                + " at start " + stored.boot() + ", does not contain it: the disk was rolled back";
+        return "node " + node + " has a signed record of this node's start number " + seen.boot()
+                + ", but this node's disk, which is at start number " + stored.boot()
+                + ", has no record of that start: the disk was rolled back";
     }
 
     /**

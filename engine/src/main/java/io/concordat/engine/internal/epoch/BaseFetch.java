@@ -123,7 +123,10 @@ public final class BaseFetch {
         if (outcome instanceof Event.SnapshotReady ready) {
             done.accept(new EntrySnapshot(ready.mark(), proof));
         } else if (outcome instanceof Event.SnapshotFailed failed) {
-            LOG.warn("the snapshot at {} is fetched again: {}", failed.id().index(), failed.reason());
+            LOG.warn(
+                    "the transfer of the snapshot at index {} has failed, and begins again: {}",
+                    failed.id().index(),
+                    failed.reason());
             offers.clear();
             fetch = null;
             doubted = null;

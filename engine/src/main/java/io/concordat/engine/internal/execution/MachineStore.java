@@ -32,7 +32,7 @@ final class MachineStore {
                 source.keeper().open(store, index, recorded);
             } else if (recorded != null) {
                 throw new IllegalArgumentException(
-                        "the group keeps data in a durable store, and this machine has none");
+                        "the group keeps data in a durable store, but this state machine has no store");
             }
             return true;
         });

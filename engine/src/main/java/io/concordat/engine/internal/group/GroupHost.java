@@ -207,12 +207,13 @@ public final class GroupHost {
                 && newest.roster().member(self).isEmpty()
                 && !parts.conditions.holds(Condition.REMOVED)) {
             LOG.warn(
-                    "group {}: node {} was removed from the cluster. Stop it when the change has returned. To bring"
-                            + " its machine back, empty the directory; then start it with its peers and secret, or use"
-                            + " `concordat member add` and `concordat join`",
+                    "group {}: node {} was removed from the cluster. Stop this node when the command that"
+                            + " removes it has returned. To use its machine again, empty the node's directory. Then"
+                            + " start the node with its peers and secret, or use `concordat member add` and"
+                            + " `concordat join`",
                     parts.name,
                     MemberNames.shown(known, self));
-            parts.conditions.raise(Condition.REMOVED, "it is no member in epoch " + newest.epoch());
+            parts.conditions.raise(Condition.REMOVED, "it is not a member in epoch " + newest.epoch());
             parts.conditions.clear(Condition.JOINING);
         }
     }

@@ -66,7 +66,8 @@ record BackupService(HostedGroups groups) {
         }
         Bytes content = group(number).parts.snapshots.server.pieceOfBackup(id, piece);
         if (content == null) {
-            throw new StartRefused(ErrorCode.SNAPSHOT_REFUSED, "this piece of the snapshot is gone or damaged here");
+            throw new StartRefused(
+                    ErrorCode.SNAPSHOT_REFUSED, "this piece of the snapshot is missing or damaged on this node");
         }
         return CompletableFuture.completedFuture(content);
     }

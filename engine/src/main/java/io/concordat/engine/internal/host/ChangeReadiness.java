@@ -101,7 +101,9 @@ final class ChangeReadiness {
                     next.epoch() <= present.epoch() ? ErrorCode.WRONG_CONFIGURATION : ErrorCode.USAGE, violation);
         }
         if (ChangeRules.needsAllVoters(present, next) && !proposal.unanimous()) {
-            throw new StartRefused(ErrorCode.USAGE, "this change needs all voters, and does not ask for them");
+            throw new StartRefused(
+                    ErrorCode.USAGE,
+                    "this change needs all voters to be ready, but the proposal does not require that");
         }
 
         for (GroupHost group : groups.all()) {
@@ -164,7 +166,7 @@ final class ChangeReadiness {
                 throw new StartRefused(
                         ErrorCode.USAGE,
                         Advice.with(
-                                "group " + group.name() + " holds " + used + " bytes, and would be limited to " + bound,
+                                "group " + group.name() + " holds " + used + " bytes, but would be limited to " + bound,
                                 "Delete data first, or choose a higher limit."));
             }
         }

@@ -50,7 +50,7 @@ public final class NodeAdministration {
     private void audit(Bytes key, Configuration next) {
         Hash request = Hash.of(key, next.digest().bytes());
         if (!request.equals(audited.getAndSet(request))) {
-            LOG.info("Audit: the key {} asks for {}, and this node is ready", key.toHex(), next);
+            LOG.info("Audit: the key {} asks for {}, and this node is ready for that change", key.toHex(), next);
         }
     }
 
@@ -125,7 +125,9 @@ public final class NodeAdministration {
 
     private void run(Answer answer, Operation operation) {
         if (!open.take(1)) {
-            answer.refuse(ErrorCode.NOT_READY, OPEN_REQUESTS + " requests of administrators are open");
+            answer.refuse(
+                    ErrorCode.NOT_READY,
+                    OPEN_REQUESTS + " requests of administrators are already in progress; try again later");
         } else {
             node.setup().runtime().pool().execute(() -> {
                 CompletableFuture<?> unused = attempt(operation).whenComplete((payload, failure) -> {

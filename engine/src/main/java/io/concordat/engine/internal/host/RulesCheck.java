@@ -81,15 +81,18 @@ final class RulesCheck {
                     ErrorCode.STORAGE_FAILED, "the record of the execution rules: " + e.getMessage(), e);
         }
         if (executed < since) {
-            throw refused("entries up to " + since + " were executed under other settings, and the snapshot at " + since
-                    + " is damaged. Empty this node's data directory: the other nodes fill it again");
+            throw refused("entries up to " + since
+                    + " were executed under different settings, and the snapshot at index " + since
+                    + " is damaged. Empty this node's data directory, and the node fetches the state from"
+                    + " the other nodes");
         }
         if (before.equals(rules)) {
             return false;
         }
         if (!before.revision().equals(rules.revision())) {
-            throw refused("the log was begun under engine revision " + before.revision() + ", and cluster.toml names "
-                    + rules.revision() + ". Put the file back as it was: only `concordat upgrade` raises the revision");
+            throw refused("the log was begun under engine revision " + before.revision()
+                    + ", but cluster.toml names " + rules.revision()
+                    + ". Put the file back as it was: only `concordat upgrade` raises the revision");
         }
         long entry = firstThatDepends(before, rules, state.get());
         if (entry > 0 || (restored != null && !restored.equals(log.snapshot()))) {
@@ -97,7 +100,10 @@ final class RulesCheck {
                     + " on would be executed again under other rules than before (" + before.changeTo(rules)
                     + "), and this replica would differ from the others. " + PROCEDURE);
         }
-        LOG.info("After entry {} other rules apply: {}", executed, before.changeTo(rules));
+        LOG.info(
+                "Entries after index {} are executed under changed limits, services or versions: {}",
+                executed,
+                before.changeTo(rules));
         log.log().write(beginning(rules, genesisEpoch));
         return true;
     }
@@ -126,9 +132,9 @@ final class RulesCheck {
         ExecutionRules before = recorded(log, rules);
         if (!before.equals(rules)) {
             LOG.warn(
-                    "group {}: the rules of epoch 0 were edited after its end ({}), so this node executes no more of it"
-                            + " and waits for the state of epoch 1. If no other member has that state, start this"
-                            + " node once with the old values",
+                    "group {}: the rules of epoch 0 were edited after its end ({}), so this node executes"
+                            + " no more entries of that epoch, and waits for the state of epoch 1. If no other"
+                            + " member has that state, start this node once with the old values",
                     group,
                     before.changeTo(rules));
         }

@@ -60,7 +60,7 @@ public final class SpaceWatch {
             LOG.warn(
                     now
                             ? "Free space is below disk.reserve. Writes are refused until space is freed."
-                            : "the disk has room again");
+                            : "Free space is above disk.reserve again. Writes are accepted.");
             changed.accept(now);
         }
         loop.schedule(PERIOD_NANOS, this::start);

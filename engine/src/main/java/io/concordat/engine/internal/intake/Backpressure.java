@@ -131,6 +131,6 @@ public final class Backpressure {
 
     /** {@code late}: the client of the request no longer waits. */
     ClientFrames.Refusal noRoom(boolean late) {
-        return late ? late(1) : busy("too much is pending in this group");
+        return late ? late(1) : busy("too many bytes of requests are pending in this group");
     }
 }

@@ -300,7 +300,8 @@ public final class Batcher {
         // A Byzantine member must not fill the log.
         if (catchUp.slow(!awaited.isEmpty()) && Long.bitCount(++slowdowns) == 1) {
             LOG.info(
-                    "group {}: node {} is behind, so clients are slowed down while it catches up ({} such)",
+                    "group {}: node {} is behind, so clients are slowed down while it catches up ({} times"
+                            + " so far)",
                     context.group().name(),
                     awaited.get(0),
                     slowdowns);

@@ -151,7 +151,7 @@ public final class PendingBundles {
         Bundle bundle = arrival.bundle();
         long pending = waiting == null ? 0 : waiting.bytes;
         if (pending + bundle.encoded().length() > limits.sessionPendingBytes()) {
-            return backpressure.busy("too much is pending in this session");
+            return backpressure.busy("too many bytes of requests are pending in this session");
         }
         if (pending > held.left()) {
             return backpressure.busy("this session has used its share of pending bytes");

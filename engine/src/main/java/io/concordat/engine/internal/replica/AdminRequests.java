@@ -26,7 +26,8 @@ final class AdminRequests {
     void request(AdminRequest request, Consumer<AdminRequest.Outcome> requester) {
         if (open.size() >= MOST_OPEN) {
             requester.accept(new AdminRequest.Outcome.Refused(
-                    ErrorCode.BUSY, open.size() + " requests of administrators are open"));
+                    ErrorCode.BUSY,
+                    open.size() + " requests of administrators are already in progress; try again later"));
             return;
         }
         open.put(++last, requester);

@@ -148,7 +148,11 @@ public final class CatchUpServer {
                 }
             }
         } catch (StorageException e) {
-            LOG.warn("group {}: entries for another node cannot be read: {}", parts.name, e.getMessage());
+            LOG.warn(
+                    "group {}: the log entries that another node has asked for cannot be read: {}. Check"
+                            + " this node's disk",
+                    parts.name,
+                    e.getMessage());
         }
         return after < last && found.isEmpty()
                 ? offers(served)
@@ -189,7 +193,11 @@ public final class CatchUpServer {
                 }
             }
         } catch (StorageException | MalformedException e) {
-            LOG.warn("group {}: the snapshot for another node cannot be read: {}", parts.name, e.getMessage());
+            LOG.warn(
+                    "group {}: the snapshot that another node has asked for cannot be read: {}. Check this"
+                            + " node's disk",
+                    parts.name,
+                    e.getMessage());
         }
         return null;
     }

@@ -74,11 +74,11 @@ final class OutvotedReplica {
         standing.outvoted(found);
         if (news) {
             LOG.error(
-                    "group {}: REPLICAS HAVE DIVERGED: the state here differs from that of a quorum, found at index"
-                            + " {}. This member answers no client and does not lead until it has replaced its state"
-                            + " by theirs. Find the cause: a state machine that is not deterministic (wall clock,"
-                            + " random numbers, hash order, locale), other code on this node, or damaged data. See"
-                            + " \"Differing states\" in docs/use/embed.md.",
+                    "group {}: REPLICAS HAVE DIVERGED: the state here differs from that of a quorum, found"
+                            + " at index {}. This member answers no client and does not lead until it has replaced"
+                            + " its state with that of the quorum. Find the cause: a state machine that is not"
+                            + " deterministic (wall clock, random numbers, hash order, locale), different code on"
+                            + " this node, or damaged data. See \"Differing states\" in docs/use/embed.md.",
                     context.group().name(),
                     found.index());
             withdraw();

@@ -35,13 +35,14 @@ final class Readiness {
 
     void update(Protocol protocol, Protocol.Status status, long applied, long now) {
         if (status.role() == Protocol.Role.RECOVERY) {
-            conditions.raise(Condition.RECOVERY, "it recovers from a state loss: " + status.recovery());
+            conditions.raise(Condition.RECOVERY, "it is recovering from a state loss: " + status.recovery());
         }
         int serving = protocol.servingLeader();
         leader = serving;
         if (serving == 0) {
             conditions.raise(
-                    Condition.NO_QUORUM, status.leader() == 0 ? "no leader" : "no contact with a quorum that commits");
+                    Condition.NO_QUORUM,
+                    status.leader() == 0 ? "no leader" : "no contact with a quorum that can commit entries");
             if (now - goalAt > BEHIND_NANOS) {
                 // The others may have continued without this replica.
                 behind = true;

@@ -101,7 +101,7 @@ final class ReplicaSnapshots {
             if (fetches(id)) {
                 fetch = null;
                 if (outcome instanceof Event.SnapshotFailed failed) {
-                    LOG.warn("the snapshot at {} was not fetched: {}", id.index(), failed.reason());
+                    LOG.warn("the snapshot at index {} could not be fetched: {}", id.index(), failed.reason());
                 }
                 replica.stepLater(outcome);
             }

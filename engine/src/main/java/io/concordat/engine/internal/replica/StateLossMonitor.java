@@ -89,8 +89,8 @@ final class StateLossMonitor {
         lost = true;
         if (context.setup().genesis().members().size() == 1) {
             LOG.error(
-                    "group {}: its only member lost its disk state ({}), and has no other to recover from. Mount"
-                            + " its volume, restore a backup, or create a new group",
+                    "group {}: its only member lost its disk state ({}), and there is no other member to"
+                            + " recover from. Mount its volume, restore a backup, or create a new group",
                     context.group().name(),
                     protocol.status().recovery());
             return;

@@ -217,7 +217,7 @@ final class StateRepair {
             return "it waits until it has compared its state with a quorum";
         }
         return pauses.transfers.over(context.now())
-                ? "it waits for a snapshot of nodes " + quorum.by()
-                : "the last repair did not last, and it pauses before the next one";
+                ? "it waits for a snapshot from nodes " + quorum.by()
+                : "the last repair had no lasting effect, so it pauses before it tries again";
     }
 }

@@ -184,8 +184,8 @@ public final class LogReplay {
             }
         }
         if (boundary.index() > 0) {
-            throw failed("the log begins after " + boundary.index() + " and no snapshot that leads there is whole ("
-                    + damage + ")");
+            throw failed("the log begins after " + boundary.index()
+                    + ", and no intact snapshot covers the earlier entries (" + damage + ")");
         }
         return null;
     }

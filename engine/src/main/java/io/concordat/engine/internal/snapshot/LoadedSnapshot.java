@@ -207,9 +207,9 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
             if (loaded == null && !whole) {
                 throw StorageException.failed(
                         "the log begins after " + log.boundary().index()
-                                + " and no snapshot that leads there is whole (" + reason
-                                + "): correct that or, if a majority has the data,"
-                                + " wipe this node so that its peers fill it again",
+                                + ", and no intact snapshot covers the earlier entries (" + reason
+                                + "). Correct that cause. Or, if a majority has the data, wipe this node so that it"
+                                + " fetches the state from its peers",
                         null);
             }
             if (loaded == null) {

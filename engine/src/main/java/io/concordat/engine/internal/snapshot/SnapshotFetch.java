@@ -140,7 +140,10 @@ public final class SnapshotFetch {
             manifest = begun;
             missing.addAll(absent);
             left = absent.size();
-            LOG.info("{} of {} chunks are to be fetched", left, begun.chunks().size());
+            LOG.info(
+                    "{} of the snapshot's {} chunks are missing on this node, and will be fetched",
+                    left,
+                    begun.chunks().size());
             pump();
         };
     }
@@ -184,7 +187,7 @@ public final class SnapshotFetch {
         try {
             Bytes encoded = piece.content();
             if (!Hash.of(encoded).equals(id.manifest())) {
-                return () -> sentWrong(from, MANIFEST, "a manifest of another hash");
+                return () -> sentWrong(from, MANIFEST, "a manifest with the wrong hash");
             }
             Manifest decoded = Manifest.decode(encoded);
             if (!decoded.id().equals(id)) {
@@ -204,7 +207,7 @@ public final class SnapshotFetch {
         Chunk chunk = known.chunks().get(piece.number());
         Bytes content = piece.content();
         if (!chunk.matches(content)) {
-            return () -> sentWrong(from, piece.number(), "chunk " + piece.number() + " of another hash");
+            return () -> sentWrong(from, piece.number(), "chunk " + piece.number() + " with the wrong hash");
         }
         try {
             draft.save(chunk, content);
@@ -220,13 +223,20 @@ public final class SnapshotFetch {
 
     /** A full disk may have room soon: the transfer keeps its chunks and continues later. */
     private void waitForDisk(int number, IOException e) {
-        LOG.warn("the snapshot at {} is not fetched further for now: {}", id.index(), e.getMessage());
+        LOG.warn(
+                "the transfer of the snapshot at index {} pauses until the disk accepts writes again: {}",
+                id.index(),
+                e.getMessage());
         missing.addFirst(number);
         mayAskAt = now() + TIMEOUT_NANOS;
     }
 
     private void sentWrong(int node, int number, String what) {
-        LOG.warn("node {} handed out {} of the snapshot at {}: it is not asked again", node, what, id.index());
+        LOG.warn(
+                "node {} sent {} for the snapshot at index {}, so the rest is fetched from other nodes",
+                node,
+                what,
+                id.index());
         sources.exclude(node);
         missing.addFirst(number);
         pump();

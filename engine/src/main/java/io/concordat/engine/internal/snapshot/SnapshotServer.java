@@ -131,7 +131,10 @@ public final class SnapshotServer {
                     ? store.chunk(manifest, number)
                     : store.checkpoints().piece(by, manifest.index(), durable, piece);
         } catch (IOException e) {
-            LOG.error("a piece of a snapshot is damaged and not sent: {}", e.getMessage());
+            LOG.error(
+                    "a piece of a snapshot is damaged, and is not sent to the node that asked for it: {}."
+                            + " Check this node's disk",
+                    e.getMessage());
             return null;
         }
     }

@@ -271,7 +271,9 @@ public final class SnapshotStore {
                     found.add(ManifestFile.decode(
                             MANIFEST + file.substring(PENDING.length()), folder.read(file, ManifestFile.MAX_BYTES)));
                 } catch (DamagedSnapshotException e) {
-                    LOG.warn("a transfer begins again: {}", e.getMessage());
+                    LOG.warn(
+                            "the transfer of a snapshot begins again, because its stored manifest is damaged: {}",
+                            e.getMessage());
                     folder.delete(file);
                 }
             }

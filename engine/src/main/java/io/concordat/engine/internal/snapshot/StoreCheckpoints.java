@@ -80,7 +80,8 @@ public final class StoreCheckpoints implements StoreKeeper {
             known = machines == null ? null : call("durableStore", machines);
             if (known == null) {
                 throw new StorageException(
-                        ErrorCode.USAGE, "the group keeps data in a durable store, and this machine has none");
+                        ErrorCode.USAGE,
+                        "the group keeps data in a durable store, but this state machine has no store");
             }
             adopt(known);
         }
@@ -153,7 +154,8 @@ public final class StoreCheckpoints implements StoreKeeper {
             throw StorageException.failed(
                     "the checkpoint " + name + " of the durable store has " + summary(opened) + ", not "
                             + (state == null ? "0 bytes" : state)
-                            + ". Empty the store and the data directory of this node, so that its peers fill them",
+                            + ". Empty the store and the data directory of this node, so that it"
+                            + " fetches the state from its peers",
                     null);
         }
         working = opened;

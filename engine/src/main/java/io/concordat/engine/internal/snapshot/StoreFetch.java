@@ -188,7 +188,10 @@ final class StoreFetch {
     private void waitForDisk(Attempt present, String failure) {
         if (!present.diskFailed) {
             present.diskFailed = true;
-            LOG.warn("the transfer waits for the disk, after {}: {}", progress(), failure);
+            LOG.warn(
+                    "the transfer of the durable store pauses after {}, until the disk accepts writes again: {}",
+                    progress(),
+                    failure);
         }
     }
 

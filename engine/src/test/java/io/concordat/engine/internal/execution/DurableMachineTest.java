@@ -207,7 +207,7 @@ class DurableMachineTest {
     void aMachineWithoutTheStoreIsRefused() throws IOException {
         Manifest manifest = snapshot();
         machines = Journal::new;
-        assertThatThrownBy(() -> restart(manifest)).hasMessageContaining("this machine has none");
+        assertThatThrownBy(() -> restart(manifest)).hasMessageContaining("this state machine has no store");
     }
 
     @Test

@@ -186,7 +186,7 @@ class SnapshotReplicaTest {
         }
         assertThatThrownBy(() -> start(1, damaged, new SoleProtocol.Order(60, null)))
                 .isInstanceOf(StartRefused.class)
-                .hasMessageContaining("no snapshot that leads there is whole");
+                .hasMessageContaining("no intact snapshot covers the earlier entries");
     }
 
     /** Putting back the right chunk must help, and {@code verify} must still find the damage. */

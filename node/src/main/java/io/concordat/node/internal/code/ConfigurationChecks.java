@@ -25,7 +25,7 @@ public final class ConfigurationChecks {
         if (configuration.revision() < Revisions.OLDEST || configuration.revision() > Revisions.NEWEST) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_VERSION,
-                    "engine revision " + configuration.revision() + " is needed, and this build has " + Revisions.OLDEST
+                    "engine revision " + configuration.revision() + " is needed, but this build has " + Revisions.OLDEST
                             + " to " + Revisions.NEWEST,
                     "a release of Concordat that has it");
         }
@@ -61,7 +61,7 @@ public final class ConfigurationChecks {
         for (String name : GroupLimits.byGroup(agreed).keySet()) {
             if (!groups.contains(name)) {
                 throw ConfigRefused.usage(
-                        GroupLimits.BY_GROUP + " names '" + name + "', which is no group", "names of " + groups);
+                        GroupLimits.BY_GROUP + " names '" + name + "', which is not a group", "names of " + groups);
             }
         }
     }

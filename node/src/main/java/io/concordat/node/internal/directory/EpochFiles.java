@@ -76,7 +76,7 @@ public final class EpochFiles {
             if (newest.epoch() == 0) {
                 throw damaged;
             }
-            LOG.warn("{}. The node uses its other copy.", damaged.getMessage());
+            LOG.warn("{}. The node uses its other copy of that file.", damaged.getMessage());
         }
         return newest;
     }
@@ -114,8 +114,9 @@ public final class EpochFiles {
             overrides
                     .of(member)
                     .ifPresent(at -> LOG.warn(
-                            "{} puts node {} at {}; the agreed address is {}. Delete that line once both are equal:"
-                                    + " `concordat member move` changes the agreed one.",
+                            "{} puts node {} at {}; the agreed address is {}. Change the agreed address"
+                                    + " with `concordat member move`, and delete that line once both addresses are"
+                                    + " equal.",
                             AddressOverrides.NAME,
                             MemberNames.shown(member),
                             new HostAddress(at.host(), at.peerPort()),

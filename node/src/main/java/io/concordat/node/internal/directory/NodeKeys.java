@@ -155,7 +155,8 @@ public final class NodeKeys {
             delete(home, old);
         } catch (IOException e) {
             LOG.warn(
-                    "{} holds a key that is no longer valid, and cannot be replaced ({}). Replace it by {}.",
+                    "{} contains a key that is no longer valid, and the node cannot replace the file ({})."
+                            + " Replace it with {}.",
                     home.resolve(NodeFile.KEY_FILE),
                     FileErrors.describe(e),
                     home.resolve(NodeFile.DATA).resolve(name(present.publicKey())));

@@ -103,7 +103,7 @@ final class FormingDirectory implements AutoCloseable {
         if (!foreign.isEmpty()) {
             throw new ConfigRefused(
                     ErrorCode.STORAGE_FAILED,
-                    home + " holds " + foreign + " but no " + NodeFile.NAME + "; nothing was touched",
+                    home + " contains " + foreign + " but no " + NodeFile.NAME + "; nothing was touched",
                     "the whole directory of a node, or an empty one");
         }
     }

@@ -69,7 +69,8 @@ public record FormingPlan(
         String id = own.getOrDefault(FormSettings.CLUSTER_ID, "");
         if (!id.matches("|[0-9a-fA-F]{32}")) {
             throw ConfigRefused.usage(
-                    FormSettings.CLUSTER_ID + " = '" + id + "' is no id", "the 32 hex digits of id in cluster.toml");
+                    FormSettings.CLUSTER_ID + " = '" + id + "' is not a cluster id",
+                    "the 32 hex digits of id in cluster.toml");
         }
         return new FormingPlan(founders, self, secret, id.isEmpty() ? null : Bytes.fromHex(id), own, agreed);
     }
@@ -98,7 +99,7 @@ public record FormingPlan(
                     .filter(founder -> founder.name().equals(text))
                     .findFirst()
                     .orElseThrow(() -> ConfigRefused.usage(
-                            "this node is called '" + text + "', and no peer is",
+                            "this node is called '" + text + "', but no peer has that name",
                             "one of " + founders.stream().map(Peer::name).toList() + ", or " + text
                                     + "=HOST:PORT to join as a further member"));
         }

@@ -18,7 +18,7 @@ final class FormingProgress {
     private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private volatile String state;
-    private volatile String reason = "it asks its peers";
+    private volatile String reason = "it is asking its peers";
     private volatile boolean stopped;
     private volatile CompletableFuture<Void> waiting = CompletableFuture.completedFuture(null);
     private String logged = "";

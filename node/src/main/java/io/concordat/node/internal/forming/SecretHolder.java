@@ -61,9 +61,9 @@ public final class SecretHolder implements AutoCloseable {
                 new FormingAnswer.Formed(epochs.directory.epochs().first(), epochs.known()).reading(read);
         if (read.verbatim().filter(secret::equals).isPresent()) {
             LOG.warn(
-                    "The secret of this cluster includes the byte order mark, the encoding or the line ends of {},"
-                            + " because release 0.3 read them as part of it. Copy that file byte for byte; saved in"
-                            + " another way it is another secret.",
+                    "The secret of this cluster includes the byte order mark, the encoding or the line"
+                            + " ends of {}, because release 0.3 read them as part of it. Copy that file byte for"
+                            + " byte. If you save it in another way, it becomes a different secret.",
                     file);
         }
         SecretHolder holder = new SecretHolder(epochs, secret);

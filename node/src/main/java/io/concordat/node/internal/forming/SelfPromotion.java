@@ -73,7 +73,7 @@ public final class SelfPromotion implements AutoCloseable {
                     if (!said.equals(e.code().name()) && !Thread.currentThread().isInterrupted()) {
                         // Members of release 0.3 do not let a successor remove its predecessor.
                         LOG.info(
-                                "Node {} is no voter yet, and tries again: {}{}",
+                                "Node {} is not a voter yet, and will try again to promote itself: {}{}",
                                 invitation.node(),
                                 e.getMessage(),
                                 e.code() == ErrorCode.WRONG_IDENTITY

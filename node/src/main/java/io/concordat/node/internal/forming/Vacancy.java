@@ -24,7 +24,8 @@ public record Vacancy(MemberAddress address, String name, int lost) {
     public static Vacancy find(ConcordatAdmin admin, MemberAddress address, String name) {
         if (!name.matches("[A-Za-z0-9._-]{0,64}") || MemberNames.isNumber(name)) {
             throw refused("'" + name
-                    + "' cannot be the name of a member; it has up to 64 letters, digits, . _ -, and is no number");
+                    + "' cannot be the name of a member; a name has up to 64 letters, digits and . _ -, and"
+                    + " must not be a number");
         }
         Vacancy free = new Vacancy(address, name, 0);
         List<ClusterMember> holders = admin.configuration().roster().voters().stream()

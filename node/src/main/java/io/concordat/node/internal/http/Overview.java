@@ -138,7 +138,7 @@ record Overview(
                         .map(each -> cut(each.getKey(), LONGEST_WORD) + ": " + cut(each.getValue(), LONGEST_TEXT))
                         .forEach(condition -> warnings.add(where + condition));
         if (status.getByzantineReports() > 0) {
-            warnings.add(where + "it has seen contradicting messages of a member. Run concordat evidence.");
+            warnings.add(where + "it has received contradictory messages from a member. Run concordat evidence ls.");
         }
         if (!status.getSync()) {
             warnings.add("Node " + shown(report.node()) + " runs with log.sync=false: a power cut may lose commands.");

@@ -45,8 +45,9 @@ public final class SingleMemberFile {
         if (Files.exists(home.resolve(NodeFile.NAME))) {
             throw new StartRefused(
                     ErrorCode.WRONG_CONFIGURATION,
-                    home + " holds " + NodeFile.NAME + ", so it belongs to a node with ports; nothing was touched."
-                            + " Start it with openPorts(), or without raft(…)");
+                    home + " contains " + NodeFile.NAME
+                            + ", so it belongs to a node with ports; nothing was touched. Start it with"
+                            + " openPorts(), or without raft(…)");
         }
         if (!Files.exists(file)) {
             mustBeEmpty(home);
@@ -58,7 +59,7 @@ public final class SingleMemberFile {
         if (!made.equals(groups)) {
             throw new StartRefused(
                     ErrorCode.WRONG_CONFIGURATION,
-                    home + " was made for the groups " + made + ", mounted are " + groups);
+                    home + " was made for the groups " + made + ", but the program hosts " + groups);
         }
         if (lines.get(1).equals("new")) {
             Volume.clear(home.resolve("data"));
@@ -92,7 +93,8 @@ public final class SingleMemberFile {
         }
         if (!names.isEmpty()) {
             throw new StartRefused(
-                    ErrorCode.STORAGE_FAILED, home + " holds " + names + " but no " + NAME + "; nothing was touched");
+                    ErrorCode.STORAGE_FAILED,
+                    home + " contains " + names + " but no " + NAME + "; nothing was touched");
         }
     }
 
@@ -102,7 +104,7 @@ public final class SingleMemberFile {
             if (lines.size() <= FIRST_GROUP_LINE
                     || !lines.get(0).matches(FORMAT + "[1-9][0-9]{0,3}")
                     || !(lines.get(1).equals("new") || lines.get(1).equals("made"))) {
-                throw new IllegalArgumentException("its head is not " + FORMAT + Revisions.NEWEST);
+                throw new IllegalArgumentException("its first line is not " + FORMAT + Revisions.NEWEST);
             }
             int revision = Integer.parseInt(lines.get(0).substring(FORMAT.length()));
             if (revision > Revisions.NEWEST) {

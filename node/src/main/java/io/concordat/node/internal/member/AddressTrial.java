@@ -78,7 +78,7 @@ public record AddressTrial(ClusterMember now, Settings own) {
                 .orElseThrow(() -> absent(moved, all.isEmpty() ? "does not resolve" : "is another machine"));
         List<InetAddress> before = addresses(now.host());
         if (isInward(local) && !before.isEmpty() && before.stream().noneMatch(AddressTrial::isInward)) {
-            throw absent(moved, "means this machine only to itself");
+            throw absent(moved, "is a local address, at which other machines cannot reach this node");
         }
         return local;
     }

@@ -46,7 +46,9 @@ public final class MissedMove {
             LOG.info("This node was moved to {} while it was down.", new HostAddress(now.host(), now.peerPort()));
             return true;
         } catch (IOException e) {
-            LOG.warn("This node was moved while it was down, and cannot store that: {}", FileErrors.describe(e));
+            LOG.warn(
+                    "This node was moved while it was down, but cannot store its new address: {}",
+                    FileErrors.describe(e));
             return false;
         } catch (ConfigRefused e) {
             LOG.debug("The node cannot ask whether it was moved: {}", e.getMessage());

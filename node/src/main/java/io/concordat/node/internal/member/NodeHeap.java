@@ -62,9 +62,9 @@ public record NodeHeap(Settings agreed, int groups, long changes, long real) {
         return missing <= real / 8
                 ? null
                 : "This JVM has " + real / MIB + "MiB of heap, about " + missing / MIB
-                        + "MiB less than the limits need."
-                        + " Writes within the limits can end it with an OutOfMemoryError. Raise -Xmx, or lower"
-                        + " limits.state-bytes, limits.entry-cache-bytes or changes.kept-bytes.";
+                        + "MiB less than the limits need. Writes within the limits can end the JVM with an"
+                        + " OutOfMemoryError. Raise -Xmx, or lower limits.state-bytes,"
+                        + " limits.entry-cache-bytes or changes.kept-bytes.";
     }
 
     private long spare(long heap) {

@@ -51,13 +51,14 @@ public record FloorChoice(Instant now, long least, Consumer<String> warnings) {
     private long after(long earlier, long lead) {
         if (least < 0 || least > micros(LATEST)) {
             throw ConfigRefused.usage(
-                    "the floor " + least + " is no time in microseconds between 1970 and 2200",
+                    "the floor " + least + " is not a time in microseconds between 1970 and 2200",
                     "a number from 0 to " + micros(LATEST));
         }
         boolean plausible = !now.isBefore(EARLIEST) && !now.isAfter(LATEST);
         if (!plausible && least <= Math.max(earlier, micros(EARLIEST))) {
             throw ConfigRefused.usage(
-                    "the clock of this machine shows " + now + ". New fences follow from the clock, and could repeat",
+                    "the clock of this machine shows " + now
+                            + ". New fences are derived from the clock, so they could repeat",
                     "the right time, or --floor with the present time in microseconds since 1970"
                             + (earlier == 0 ? "" : ", above " + earlier));
         }

@@ -43,7 +43,7 @@ public record ServiceDump(InputFile input, String service, DumpReader reader) {
     public Configuration configuration(ClusterFile planned) throws IOException {
         if (planned.groups().size() > 1 || !planned.groups().get(0).services().contains(service)) {
             throw ConfigRefused.usage(
-                    input.name() + " holds data of the service " + service,
+                    input.name() + " contains data of the service " + service,
                     "services that include it, and no further groups");
         }
         return FirstConfiguration.of(planned, new MachineCatalog(new TreeMap<>(), true), null, false);

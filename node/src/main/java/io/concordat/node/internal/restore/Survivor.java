@@ -28,7 +28,7 @@ public record Survivor(NodeDirectory directory, Disk disk, MachineCatalog catalo
         Configuration newest = replayed.configuration();
         if (replayed.of(newest.group(0).orElseThrow()).index() <= 1) {
             throw ConfigRefused.usage(
-                    directory.home() + " holds no commands; nothing was changed", "another member, or a backup");
+                    directory.home() + " contains no commands; nothing was changed", "another member, or a backup");
         }
         newest.groups().forEach(group -> catalog.select(group, newest.settings()));
         return replayed;

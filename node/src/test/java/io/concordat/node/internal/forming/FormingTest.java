@@ -244,7 +244,7 @@ class FormingTest {
         refused(member("a").set("tls", "false"), "tls=false");
         refused(member("a").set("services", "counter,nothing"), "nothing");
         refused(member("a").set("groups", "other"), "no state machine");
-        refused(member("a").set("form.cluster-id", "7"), "is no id");
+        refused(member("a").set("form.cluster-id", "7"), "is not a cluster id");
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-r--r--"));
         refused(member("a"), "may be read by every user");
         assertThat(home.resolve("a")).doesNotExist();
