@@ -11,6 +11,9 @@
   <properties>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.0.6</spring-boot4.version>
+    <!-- Spring Integration 7 makes LockRegistry generic. A class that is compiled against 6 runs with both. -->
+    <spring-integration.version>6.5.10</spring-integration.version>
+    <shedlock.version>7.10.1</shedlock.version>
   </properties>
   <dependencies>
     <dependency>
@@ -48,6 +51,24 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -35,7 +35,7 @@ import org.springframework.util.ClassUtils;
 
 @Timeout(90)
 class StarterTest {
-    private static final ApplicationContextRunner APPLICATION = new ApplicationContextRunner()
+    static final ApplicationContextRunner APPLICATION = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                             .filter(name -> name.startsWith("io.concordat."))
@@ -246,7 +246,7 @@ class StarterTest {
     }
 
     /** The timeout of the test ends the wait. */
-    private static void await(BooleanSupplier condition) {
+    static void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             assertThat(Thread.interrupted()).as("timed out").isFalse();
             LockSupport.parkNanos(10_000_000);

@@ -1,0 +1,71 @@
+package io.concordat.spring;
+
+import io.concordat.remote.ConcordatClient;
+import io.concordat.services.lock.LockClient;
+import io.concordat.spring.internal.ReentrantLocks;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Keeps the locks of Spring Integration in a cluster. They are fair, reentrant per thread, and renewed in the
+ * background. If their process dies, they are free when their lease ends.
+ *
+ * <p>A process that was paused or cut off can lose a lock, so pass {@link #fence} to the resource that the lock
+ * protects. After a loss, {@code unlock} throws {@link IllegalMonitorStateException}, and so does an attempt to lock
+ * again before that. An unreachable cluster or a deadlock is a {@link
+ * io.concordat.services.lock.LockFailedException}. Thread-safe. It keeps nothing for locks that are not held.
+ */
+public final class ConcordatLockRegistry implements LockRegistry {
+    private final ReentrantLocks locks;
+    private final String prefix;
+
+    /** Uses {@link ConcordatClient#locks()}. {@code prefix}, which may be empty, precedes every name. */
+    public ConcordatLockRegistry(ConcordatClient client, String prefix) {
+        this(client::locks, prefix);
+    }
+
+    /** For another lease or another group. The caller closes {@code locks}. */
+    public ConcordatLockRegistry(LockClient locks, String prefix) {
+        this(() -> locks, prefix);
+    }
+
+    private ConcordatLockRegistry(Supplier<LockClient> client, String prefix) {
+        this.locks = new ReentrantLocks(client);
+        this.prefix = Objects.requireNonNull(prefix, "prefix");
+    }
+
+    /**
+     * Returns the lock without acquiring it. All objects for one key are the same lock.
+     *
+     * @param lockKey a string, a {@code UUID}, a number or an enum constant
+     */
+    @Override
+    public Lock obtain(Object lockKey) {
+        return locks.named(name(lockKey));
+    }
+
+    /**
+     * The fence of the lock that the calling thread has acquired: a number that is greater for every later grant.
+     *
+     * @throws IllegalMonitorStateException if this thread has not acquired the lock, or has unlocked it
+     */
+    public long fence(Object lockKey) {
+        return locks.fence(name(lockKey));
+    }
+
+    /** The text of other objects may differ between processes, which would then not exclude each other. */
+    private String name(Object key) {
+        Objects.requireNonNull(key, "lockKey");
+        if (key instanceof Enum<?> constant) {
+            return prefix + constant.name();
+        }
+        if (key instanceof CharSequence || key instanceof UUID || key instanceof Number) {
+            return prefix + key;
+        }
+        throw new IllegalArgumentException("the key of a lock must be a string, a UUID, a number or an enum constant,"
+                + " not a " + key.getClass().getName());
+    }
+}

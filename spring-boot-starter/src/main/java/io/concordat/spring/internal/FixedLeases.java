@@ -1,0 +1,190 @@
+package io.concordat.spring.internal;
+
+import io.concordat.api.Group;
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.client.ClientException;
+import io.concordat.client.ClientGroup;
+import io.concordat.client.ClientSession;
+import io.concordat.client.ClusterClient;
+import io.concordat.error.ErrorCode;
+import io.concordat.services.ServiceLink;
+import io.concordat.services.lock.LockMessages;
+import io.concordat.services.lock.LockMessages.LockCommand;
+import io.concordat.services.lock.LockMessages.LockNeed;
+import io.concordat.services.lock.LockMessages.LockOwner;
+import io.concordat.services.lock.LockMessages.LockReply;
+import io.concordat.services.lock.LockOptions;
+import io.concordat.services.lock.LockProvider;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exclusive locks that last for a fixed time. Unlike those of a {@code LockClient}, they are not renewed, and they
+ * outlive this process. Every acquisition has a new owner, so none is reentrant.
+ *
+ * <p>Thread-safe. Calls block for a bounded time, also in an interrupted thread. They throw {@link ClientException} if
+ * the cluster refuses them or does not answer.
+ */
+public final class FixedLeases {
+    private static final Duration TIMEOUT = LockOptions.DEFAULTS.timeout();
+
+    /** A lock ends with its session, so this leaves room for extensions. A process leaves its session behind. */
+    private static final Duration SHORTEST_SESSION = Duration.ofDays(1);
+
+    private final Supplier<Group> group;
+    private final AtomicLong acquisitions = new AtomicLong();
+    private @Nullable ClientSession newest;
+
+    /** A granted lock. */
+    public record Lease(ClientSession session, Bytes name, LockOwner owner, long fence) {}
+
+    public FixedLeases(Supplier<Group> group) {
+        this.group = group;
+    }
+
+    /** Empty if the lock is held, also by this thread. */
+    public Optional<Lease> tryAcquire(String name, Duration time) {
+        try {
+            return tryAcquire(sessionFor(time), Bytes.utf8(name), time);
+        } catch (ClientException e) {
+            if (e.code() != ErrorCode.SESSION_UNKNOWN) {
+                throw e;
+            }
+            // An idle client may learn only from this refusal that its session was ended.
+            return tryAcquire(sessionFor(time), Bytes.utf8(name), time);
+        }
+    }
+
+    private Optional<Lease> tryAcquire(ClientSession session, Bytes name, Duration time) {
+        long number = acquisitions.incrementAndGet();
+        LockOwner owner = LockOwner.self("job-" + number);
+        LockCommand acquire = new LockCommand.Acquire(name, owner, LockNeed.EXCLUSIVE, nanos(time), 0, number);
+        Outcome outcome = send(session, acquire, TIMEOUT).join();
+        if (outcome instanceof Outcome.Unknown) {
+            // Otherwise a grant that nobody uses would block the job for the whole lease.
+            var unused = send(session, new LockCommand.Abandon(name, owner, number), session.timeToLive());
+        }
+        return fenceIn(reply(outcome), ErrorCode.LOCK_BUSY).map(fence -> new Lease(session, name, owner, fence));
+    }
+
+    /** Lets the lease end {@code time} from now. Returns false if it has ended already. */
+    public boolean extend(Lease lease, Duration time) {
+        Duration life = lease.session().timeToLive();
+        if (time.compareTo(life) > 0) {
+            throw new IllegalArgumentException("the lock " + lease.name().toUtf8() + " cannot be extended by " + time
+                    + ", because its session lasts only " + life + ". Acquire it with a longer lockAtMostFor.");
+        }
+        return wasHeld(send(lease.session(), renewal(lease, time), TIMEOUT).join());
+    }
+
+    /**
+     * Frees the lock after {@code delay}, or at once if that is not positive. Returns false if the lease had ended
+     * before. If the cluster does not answer in time, the command is repeated in the background.
+     */
+    public boolean release(Lease lease, Duration delay) {
+        LockCommand command = delay.compareTo(Duration.ZERO) > 0
+                ? renewal(lease, delay)
+                : new LockCommand.Release(lease.name(), lease.owner(), lease.fence(), 0);
+        return wasHeld(send(lease.session(), command, lease.session().timeToLive())
+                .copy()
+                .completeOnTimeout(
+                        new Outcome.Unknown("no answer within " + TIMEOUT), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .join());
+    }
+
+    private static LockCommand renewal(Lease lease, Duration time) {
+        return new LockCommand.Renew(lease.name(), lease.owner(), lease.fence(), nanos(time));
+    }
+
+    /** For the lock service, 0 does not mean "no time". */
+    private static long nanos(Duration time) {
+        return Math.max(1, time.toNanos());
+    }
+
+    private static boolean wasHeld(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused no && no.code().equals(ErrorCode.SESSION_UNKNOWN.name())) {
+            return false;
+        }
+        LockReply reply = reply(outcome);
+        return reply instanceof LockReply.Released
+                || fenceIn(reply, ErrorCode.NOT_HELD).isPresent();
+    }
+
+    /** Empty for the refusal that the caller expects. */
+    private static Optional<Long> fenceIn(LockReply reply, ErrorCode expected) {
+        if (reply instanceof LockReply.Held held) {
+            return Optional.of(held.fence());
+        }
+        ErrorCode code = reply instanceof LockReply.Refused no ? no.code() : ErrorCode.INTERNAL;
+        if (code == expected) {
+            return Optional.empty();
+        }
+        throw new ClientException(
+                code, code == ErrorCode.MALFORMED ? "the name is longer than limits.name-bytes" : code.meaning());
+    }
+
+    private static LockReply reply(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused no) {
+            throw new ClientException(ErrorCode.of(no.code()).orElse(ErrorCode.INTERNAL), no.message());
+        }
+        if (outcome instanceof Outcome.Unknown unknown) {
+            throw new ClientException(ErrorCode.TIMEOUT, unknown.message());
+        }
+        try {
+            return LockMessages.decodeReply(outcome.orThrow());
+        } catch (MalformedException e) {
+            throw new ClientException(ErrorCode.INTERNAL, "malformed reply of the lock service: " + e.getMessage());
+        }
+    }
+
+    private static CompletableFuture<Outcome> send(ClientSession session, LockCommand command, Duration timeout) {
+        Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> session.submit(bytes, timeout);
+        return ServiceLink.of(submit, submit)
+                .service(LockProvider.NAME)
+                .submit(LockMessages.encode(command, Bytes.EMPTY));
+    }
+
+    /** A session that lasts at least as long as the lease. One that is replaced stays open for its own locks. */
+    private synchronized ClientSession sessionFor(Duration lease) {
+        ClientSession session = newest;
+        if (session != null && session.usable() && session.timeToLive().compareTo(lease) >= 0) {
+            return session;
+        }
+        if (!(group.get() instanceof ClientGroup ours)) {
+            throw new IllegalArgumentException("locks need sessions, which " + group.get() + " does not offer");
+        }
+        requireWithin(ours.client().longestSession(), lease);
+        Duration twice = lease.multipliedBy(2);
+        session = open(ours.client(), twice.compareTo(SHORTEST_SESSION) > 0 ? twice : SHORTEST_SESSION);
+        newest = session;
+        requireWithin(session.timeToLive(), lease);
+        return session;
+    }
+
+    private static void requireWithin(Duration sessionLife, Duration lease) {
+        if (lease.compareTo(sessionLife) > 0) {
+            throw new IllegalArgumentException("a lock cannot be held for " + lease
+                    + ", because limits.session-life-seconds allows only " + sessionLife);
+        }
+    }
+
+    private static ClientSession open(ClusterClient cluster, Duration life) {
+        try {
+            ClientSession session = cluster.openSession(life, TIMEOUT).join();
+            // A session whose nonce was taken is not ended with its client, so its locks survive a shutdown.
+            Bytes unused = session.nonce();
+            return session;
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof ClientException reason ? reason : e;
+        }
+    }
+}

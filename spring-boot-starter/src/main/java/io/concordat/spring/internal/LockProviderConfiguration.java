@@ -1,0 +1,29 @@
+package io.concordat.spring.internal;
+
+import io.concordat.remote.ConcordatClient;
+import io.concordat.spring.ConcordatAutoConfiguration;
+import io.concordat.spring.ConcordatLockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+
+/** Provides ShedLock's locks. It comes last, so that the bean of another starter wins too. */
+@AutoConfiguration(after = ConcordatAutoConfiguration.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@ConditionalOnClass(ExtensibleLockProvider.class)
+@ConditionalOnSingleCandidate(ConcordatClient.class)
+@EnableConfigurationProperties(LockProperties.class)
+final class LockProviderConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(LockProvider.class)
+    ConcordatLockProvider concordatLockProvider(ConcordatClient client, LockProperties locks) {
+        return new ConcordatLockProvider(client, locks.prefix());
+    }
+}

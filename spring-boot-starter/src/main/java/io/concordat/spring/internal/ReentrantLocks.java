@@ -1,0 +1,159 @@
+package io.concordat.spring.internal;
+
+import io.concordat.error.ErrorCode;
+import io.concordat.services.lock.HeldLock;
+import io.concordat.services.lock.LockClient;
+import io.concordat.services.lock.LockFailedException;
+import io.concordat.services.lock.LockRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+
+/**
+ * Java locks whose holder enters again without asking the cluster, and only while its first grant is valid.
+ *
+ * <p>{@link LockClient#asLock} would get a new grant after a loss. Spring Integration's leader election checks its
+ * lock by locking and unlocking once more, so it would release that grant and continue to lead without a lock.
+ */
+public final class ReentrantLocks {
+    private final Supplier<LockClient> client;
+    private final Map<ThreadAndLock, Entered> entered = new ConcurrentHashMap<>();
+
+    private record Entered(HeldLock held, int times) {}
+
+    public ReentrantLocks(Supplier<LockClient> client) {
+        this.client = client;
+    }
+
+    public Lock named(String name) {
+        return new Named(name);
+    }
+
+    public long fence(String name) {
+        return own(name).held().fence();
+    }
+
+    private Entered own(String name) {
+        Entered own = entered.get(ThreadAndLock.current(name));
+        if (own == null) {
+            throw new IllegalMonitorStateException("this thread does not hold the lock " + name);
+        }
+        return own;
+    }
+
+    private final class Named implements Lock {
+        private final String name;
+
+        Named(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public void lock() {
+            if (!enterAgain()) {
+                enter(Optional.of(uninterruptibly(client.get().acquireAsync(request()))));
+            }
+        }
+
+        @Override
+        public boolean tryLock() {
+            return enterAgain() || enter(uninterruptibly(client.get().tryAcquireAsync(request())));
+        }
+
+        @Override
+        public void lockInterruptibly() throws InterruptedException {
+            interruptibly(() -> Optional.of(client.get().acquire(request())));
+        }
+
+        @Override
+        public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+            return interruptibly(() -> client.get().tryAcquire(request().within(Duration.ofNanos(unit.toNanos(time)))));
+        }
+
+        /** The owner that the client's blocking calls use, so that a deadlock between both kinds of lock is found. */
+        private LockRequest request() {
+            return LockRequest.exclusive(name)
+                    .as("thread-" + Thread.currentThread().getId());
+        }
+
+        private boolean interruptibly(Supplier<Optional<HeldLock>> acquisition) throws InterruptedException {
+            if (!Thread.interrupted()) {
+                try {
+                    return enterAgain() || enter(acquisition.get());
+                } catch (LockFailedException e) {
+                    if (!Thread.interrupted()) {
+                        throw e;
+                    }
+                }
+            }
+            throw new InterruptedException("interrupted while waiting for the lock " + name);
+        }
+
+        private boolean enter(Optional<HeldLock> grant) {
+            grant.ifPresent(held -> entered.put(ThreadAndLock.current(name), new Entered(held, 1)));
+            return grant.isPresent();
+        }
+
+        private boolean enterAgain() {
+            Entered own = entered.get(ThreadAndLock.current(name));
+            if (own == null) {
+                return false;
+            }
+            if (!own.held().isHeld()) {
+                throw new IllegalMonitorStateException(
+                        "the lock " + name + " was lost; unlock it before locking again");
+            }
+            entered.put(ThreadAndLock.current(name), new Entered(own.held(), own.times() + 1));
+            return true;
+        }
+
+        @Override
+        public void unlock() {
+            Entered own = own(name);
+            boolean last = own.times() == 1;
+            if (last) {
+                entered.remove(ThreadAndLock.current(name));
+            } else {
+                entered.put(ThreadAndLock.current(name), new Entered(own.held(), own.times() - 1));
+            }
+            if (!(last ? release(own.held()) : own.held().isHeld())) {
+                throw new IllegalMonitorStateException("the lock " + name + " was lost before it was unlocked");
+            }
+        }
+
+        @Override
+        public Condition newCondition() {
+            throw new UnsupportedOperationException("a lock of a cluster has no conditions");
+        }
+
+        @Override
+        public String toString() {
+            return "Concordat lock " + name;
+        }
+    }
+
+    /** Returns false after a loss. A missing answer is no loss, unless the session has ended. */
+    private static boolean release(HeldLock held) {
+        long rest = held.remaining().toNanos();
+        return held.releaseAsync()
+                .exceptionally(failure -> !(failure.getCause() instanceof LockFailedException refusal
+                        && refusal.code() == ErrorCode.SESSION_UNKNOWN))
+                .completeOnTimeout(true, rest, TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    private static <T> T uninterruptibly(CompletableFuture<T> acquisition) {
+        try {
+            return acquisition.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof LockFailedException reason ? reason : e;
+        }
+    }
+}
