@@ -61,8 +61,9 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, BYTES, "changes.kept-bytes", "16MiB", "64KiB to 4GiB")
                     .means("The heap in which the node keeps executed commands for listeners, for all groups"
                             + " together."),
-            ConfigKey.of(NODE, NUMBER, "net.io-threads", "2", "1 to 64")
-                    .means("The number of threads that serve network connections."));
+            ConfigKey.of(NODE, NUMBER, "net.io-threads", "", "1 to 64")
+                    .means("The number of threads that serve network connections. By default there is one for every"
+                            + " two cores, and at most eight."));
     private static final List<ConfigKey> OF_THE_CLUSTER = List.of(
             ConfigKey.of(CLUSTER, TEXT, "protocol", "raft")
                     .means("The protocol: raft tolerates f crashed nodes out of 2f+1, and pbft tolerates f"

@@ -62,6 +62,11 @@ public record NodeFile(int node, Settings settings) {
     }
 
     public int ioThreads() {
-        return Integer.parseInt(ConfigKeys.text(settings, "net.io-threads"));
+        String chosen = ConfigKeys.text(settings, "net.io-threads");
+        // A message that arrives on one thread and is answered on another costs a wake-up, which only a free core
+        // repays.
+        return chosen.isEmpty()
+                ? Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() / 2))
+                : Integer.parseInt(chosen);
     }
 }

@@ -56,9 +56,6 @@ public final class Applier {
     private static final long REFRESH_NANOS = 1_000_000_000;
     private static final long IDLE_REFRESH_NANOS = 30 * REFRESH_NANOS;
 
-    /** Fewer are executed where they were committed, if they are fast: waking this loop's thread costs more. */
-    private static final int FEW = 16;
-
     private final ReplicaContext context;
     private final Loop loop;
     private final Clock clock;
@@ -73,7 +70,7 @@ public final class Applier {
     private final StateStanding standing;
     private final MachineCalls calls;
     private final StructureSamples samples;
-    private final boolean mayRunInline;
+    private final InlineCalls inline;
     private final CommandReplies replies;
     private final QueryAnswers queries;
     private final AwaitedStates awaited;
@@ -117,7 +114,8 @@ public final class Applier {
         HostSetup setup = context.setup();
         String name = context.group().name();
         // Inline calls borrow threads that all groups share. Only a program's own groups have a feed.
-        this.mayRunInline = setup.groups().size() == 1 || context.group().changes() == null;
+        boolean mayRunInline = setup.groups().size() == 1 || context.group().changes() == null;
+        this.inline = new InlineCalls(loop, clock, context.parts().node.inlineTime(), mayRunInline);
         this.calls = new MachineCalls(name);
         this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
         this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
@@ -225,6 +223,7 @@ public final class Applier {
     }
 
     public void apply(List<LogEntry> entries) {
+        int count = requestsIn(entries);
         Runnable all = guarded(() -> {
             long began = clock.monotonicNanos();
             long finished = began;
@@ -237,44 +236,28 @@ public final class Applier {
                 counters.batchTimes.accept(finished - before);
             }
             counters.applyNanos.add(finished - began);
+            inline.ran(count, began);
             listener.applied(
                     machine().appliedIndex(),
                     machine().batchDue(machine().knownDeadline()),
                     entries.subList(0, executed));
         });
-        if (mayRunInline && few(entries)) {
-            runInlineIf(
-                    () -> entries.stream().allMatch(e -> machine().isFast(e.batch()))
-                            && queries.waitingAreFast(machine(), FEW),
-                    all);
-        } else {
-            loop.execute(all);
-        }
+        inline.execute(
+                count,
+                guardedCheck(() -> entries.stream().allMatch(e -> machine().isFast(e.batch()))
+                        && queries.waitingAreFast(machine(), inline.fitting() - count)),
+                all);
     }
 
-    private static boolean few(List<LogEntry> entries) {
-        int count = 0;
+    /** An entry counts as a request too, because it has a cost without commands. */
+    private static int requestsIn(List<LogEntry> entries) {
+        int count = entries.size();
         for (LogEntry entry : entries) {
             for (Bundle bundle : entry.batch().bundles()) {
                 count += bundle.count();
             }
         }
-        return count <= FEW && entries.size() <= FEW;
-    }
-
-    /** Runs {@code task} on this thread when the loop is idle and the machine, asked on the loop, is quick about it. */
-    private void runInlineIf(BooleanSupplier fast, Runnable task) {
-        Thread caller = Thread.currentThread();
-        boolean[] here = {true};
-        loop.executeHereWhenIdle(guarded(() -> {
-            if (here[0] && Thread.currentThread() == caller && !fast.getAsBoolean()) {
-                // The order is kept: only this caller hands over ordered tasks, and it is here.
-                loop.execute(task);
-            } else {
-                task.run();
-            }
-        }));
-        here[0] = false;
+        return count;
     }
 
     /**
@@ -383,14 +366,12 @@ public final class Applier {
             if (ended) {
                 queries.refuse(reads);
             } else {
+                long began = clock.monotonicNanos();
                 queries.answerAt(index, reads, machine());
+                inline.ran(index <= applied ? reads.size() : 0, began);
             }
         });
-        if (mayRunInline && reads.size() <= FEW) {
-            runInlineIf(() -> QueryAnswers.areFast(reads, machine()), all);
-        } else {
-            loop.execute(all);
-        }
+        inline.execute(reads.size(), guardedCheck(() -> QueryAnswers.areFast(reads, machine())), all);
     }
 
     /**
@@ -516,6 +497,18 @@ public final class Applier {
     /** For requests of other threads, which may still reach a replica that has left its epoch. */
     private void onLoopOr(Runnable afterLeaving, Runnable task) {
         loop.execute(() -> (left ? afterLeaving : guarded(task)).run());
+    }
+
+    /** False if the question fails, or is not asked any more. */
+    private BooleanSupplier guardedCheck(BooleanSupplier question) {
+        return () -> {
+            boolean[] answer = {false};
+            guarded(() -> {
+                        answer[0] = question.getAsBoolean();
+                    })
+                    .run();
+            return answer[0];
+        };
     }
 
     private Runnable guarded(Runnable task) {

@@ -36,6 +36,10 @@ public record NodeParts(
         return counters.counting(setup.verifier());
     }
 
+    public InlineTime inlineTime() {
+        return shared.inlineTime;
+    }
+
     public long now() {
         return setup.runtime().clock().monotonicNanos();
     }

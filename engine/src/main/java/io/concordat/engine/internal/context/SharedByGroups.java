@@ -15,6 +15,8 @@ public final class SharedByGroups {
     private static final int WITH_THREADS = 4;
 
     final PieceWindow pieces = new PieceWindow();
+    public final InlineTime inlineTime;
+
     private final HostRuntime runtime;
 
     private final Map<Integer, Loop> protocolLoops = new TreeMap<>();
@@ -22,6 +24,7 @@ public final class SharedByGroups {
 
     public SharedByGroups(HostRuntime runtime) {
         this.runtime = runtime;
+        this.inlineTime = new InlineTime(runtime.clock());
     }
 
     synchronized Loop protocolLoop(int group, String name) {

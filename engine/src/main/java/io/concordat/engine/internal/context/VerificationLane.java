@@ -1,15 +1,14 @@
 package io.concordat.engine.internal.context;
 
 import io.concordat.runtime.Budget;
-import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the frames of one sender, in order: single small frames on the I/O thread, large frames and bursts in the
- * pool. Frames count against a budget from arrival until the loop has taken them. While it is exceeded, the sender's
- * socket is not read.
+ * Verifies the frames of one sender, in order: small frames on the I/O thread while that has {@link InlineTime}, all
+ * others in the pool. Frames count against a budget from arrival until the loop has taken them. While it is exceeded,
+ * the sender's socket is not read.
  */
 public final class VerificationLane {
     /** Frames that follow each other faster than this are a backlog. */
@@ -18,22 +17,30 @@ public final class VerificationLane {
     /**
      * A frame may hold a signature per hundred bytes. An I/O thread also serves others, so it checks small frames only.
      */
-    static final int SMALL_BYTES = 16 << 10;
+    static final int SMALL_BYTES = 32 << 10;
 
     private final SerialExecutor queue;
-    private final Clock clock;
+    private final InlineTime time;
     private final Budget held;
     private final long boundBytes;
+    private final boolean urgent;
     private volatile long lastEndNanos;
     private volatile @Nullable Flow paused;
 
-    /** {@code boundBytes}: the bound of this lane, even while {@code held} leaves more. */
-    public VerificationLane(Executor pool, Clock clock, Budget held, long boundBytes) {
+    /**
+     * Starts nothing.
+     *
+     * @param boundBytes the bound of this lane, even while {@code held} leaves more
+     * @param urgent for heartbeats and votes, which must not wait in the pool behind a flood of others: a small frame
+     *     that is not part of a backlog needs no inline time
+     */
+    public VerificationLane(Executor pool, InlineTime time, Budget held, long boundBytes, boolean urgent) {
         this.queue = new SerialExecutor(pool);
-        this.clock = clock;
+        this.time = time;
+        this.urgent = urgent;
         this.held = held;
         this.boundBytes = boundBytes;
-        this.lastEndNanos = clock.monotonicNanos() - 2 * BURST_NANOS;
+        this.lastEndNanos = time.now() - 2 * BURST_NANOS;
     }
 
     /** On the sender's I/O thread. {@code check} must cause a call of {@link #settled} for these bytes. */
@@ -42,8 +49,8 @@ public final class VerificationLane {
         if (held.taken() > boundBytes || held.left() < 0) {
             pause(flow);
         }
-        if (bytes <= SMALL_BYTES && clock.monotonicNanos() - lastEndNanos > BURST_NANOS) {
-            queue.executeHereWhenIdle(() -> timed(check));
+        if (bytes <= SMALL_BYTES && (time.isLeft() || (urgent && time.now() - lastEndNanos > BURST_NANOS))) {
+            time.run(() -> queue.executeHereWhenIdle(() -> timed(check)));
         } else {
             queue.execute(() -> timed(check));
         }
@@ -72,7 +79,7 @@ public final class VerificationLane {
         try {
             check.run();
         } finally {
-            lastEndNanos = clock.monotonicNanos();
+            lastEndNanos = time.now();
         }
     }
 

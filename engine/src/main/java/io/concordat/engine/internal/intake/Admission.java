@@ -127,8 +127,12 @@ public final class Admission {
 
     private Connection open(ClientConnection client) {
         ClientShare share = backpressure.enter(client.clientKey());
-        VerificationLane lane =
-                new VerificationLane(context.pool(), clock, share.receiving.part(), 2L * limits.clientFrameBytes());
+        VerificationLane lane = new VerificationLane(
+                context.pool(),
+                context.parts().node.inlineTime(),
+                share.receiving.part(),
+                2L * limits.clientFrameBytes(),
+                false);
         return new Connection(lane, share, new SenderGuard());
     }
 

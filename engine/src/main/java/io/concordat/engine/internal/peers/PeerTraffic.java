@@ -143,7 +143,8 @@ public final class PeerTraffic implements PeerOutput {
     private VerificationLane lane(int sender, Lane lane) {
         return lanes.computeIfAbsent(
                 key(sender, lane),
-                k -> new VerificationLane(pool, setup.runtime().clock(), new Budget(laneBytes), laneBytes));
+                k -> new VerificationLane(
+                        pool, node.inlineTime(), new Budget(laneBytes), laneBytes, lane == Lane.CONTROL));
     }
 
     /** Returns whether a sink has taken the message. */

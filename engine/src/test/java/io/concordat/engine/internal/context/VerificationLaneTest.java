@@ -18,7 +18,9 @@ class VerificationLaneTest {
     private final Budget common = new Budget(200);
     private final Budget held = common.part();
     private long now;
-    private final VerificationLane lane = new VerificationLane(pool::add, new Hand(), held, 100);
+    private final InlineTime time = new InlineTime(new Hand());
+    private final VerificationLane lane = new VerificationLane(pool::add, time, held, 100, false);
+    private final VerificationLane urgent = new VerificationLane(pool::add, time, new Budget(1_000), 1_000, true);
 
     @Test
     void aFrameThatComesAloneIsCheckedOnTheSpot() {
@@ -38,8 +40,9 @@ class VerificationLaneTest {
     }
 
     @Test
-    void aBurstGoesToThePoolInOrder() {
+    void aBurstGoesToThePoolInOrderOnceItHasUsedTheInlineTime() {
         submit("a", 10);
+        lane.submit(10, flow, () -> now += InlineTime.BURST_NANOS);
         submit("b", 10);
         submit("c", 10);
         now += 1_000_000;
@@ -47,6 +50,30 @@ class VerificationLaneTest {
         assertThat(done).containsExactly("a");
         runPool();
         assertThat(done).containsExactly("a", "b", "c", "late, but behind the others");
+    }
+
+    @Test
+    void N30_aFloodOfManySendersTakesTwoThirdsOfTheIoThreadAtMost() {
+        long[] inline = {0};
+        for (int sender = 0; sender < 10_000; sender++) {
+            now += 10_000;
+            new VerificationLane(pool::add, time, new Budget(100), 100, false).submit(10, flow, () -> {
+                now += 1_000_000;
+                inline[0] += 1_000_000;
+            });
+        }
+
+        assertThat(inline[0]).isBetween(2 * now / 3, 2 * now / 3 + InlineTime.BURST_NANOS);
+    }
+
+    @Test
+    void N31_aHeartbeatDoesNotWaitInThePoolBehindAFlood() {
+        lane.submit(10, flow, () -> now += 10 * InlineTime.BURST_NANOS);
+        submit("flood", 10);
+        urgent.submit(10, flow, () -> done.add("heartbeat"));
+        urgent.submit(10, flow, () -> done.add("a flood of heartbeats"));
+
+        assertThat(done).containsExactly("heartbeat");
     }
 
     @Test
@@ -83,7 +110,7 @@ class VerificationLaneTest {
 
     @Test
     void aFailingCheckDoesNotStopTheLane() {
-        submit("a", 1);
+        submit("a", VerificationLane.SMALL_BYTES + 1);
         lane.submit(1, flow, () -> {
             throw new IllegalStateException("a bug");
         });

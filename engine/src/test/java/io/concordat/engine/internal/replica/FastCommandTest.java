@@ -44,6 +44,7 @@ import io.concordat.runtime.HostRuntime.Loop;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FastCommandTest {
     private final List<WeakReference<StateMachine>> machines = new ArrayList<>();
     private final IdleLoop loop = new IdleLoop();
+    private long now;
+    private long nanosPerCommand;
     private final Applier applier = applier();
     private Hash last = Hash.ZERO;
     private long index;
@@ -102,7 +105,17 @@ class FastCommandTest {
         return new HostRuntime() {
             @Override
             public Clock clock() {
-                return stage.clock();
+                return new Clock() {
+                    @Override
+                    public long monotonicNanos() {
+                        return now;
+                    }
+
+                    @Override
+                    public long wallMillis() {
+                        return 0;
+                    }
+                };
             }
 
             @Override
@@ -145,18 +158,43 @@ class FastCommandTest {
     }
 
     @Test
-    void manyFastCommandsAreExecutedOnTheLoop() {
+    void N32_howManyFastCommandsAreExecutedAtOnceFollowsFromTheTimeThatEarlierOnesTook() {
         opened();
-        String[] many = new String[17];
-        java.util.Arrays.fill(many, "fast");
-        commit(ContractNode.commands(ContractNode.CLIENT, 1, many));
-        assertThat(applier.applied()).isLessThan(index);
+        nanosPerCommand = 2_000;
+        commitFast(1, 100);
+        commitFast(101, 100);
+        assertThat(applier.applied()).isEqualTo(index);
+
+        nanosPerCommand = 50_000;
+        commitFast(201, 100);
+        commitFast(301, 100);
+        assertThat(applier.applied()).isEqualTo(index - 1);
+    }
+
+    @Test
+    void aThreadThatGetsNoRestHandsEvenSingleFastCommandsToTheLoop() {
+        opened();
+        nanosPerCommand = 100_000;
+        for (int number = 1; number <= 200; number++) {
+            commitFast(number, 1);
+        }
+
+        assertThat(now).isEqualTo(10_000_000);
+        loop.runAll();
+        assertThat(applier.applied()).isEqualTo(index);
+    }
+
+    private void commitFast(long first, int count) {
+        commit(ContractNode.commands(
+                ContractNode.CLIENT, first, Collections.nCopies(count, "fast").toArray(String[]::new)));
     }
 
     @ParameterizedTest
-    @CsvSource({"fast, 16, 16", "fast, 17, 0", "long, 1, 0"})
+    @CsvSource({"fast, 8, 8", "fast, 40, 0", "long, 1, 0"})
     void queriesThatWaitForAFastCommandAreAnsweredAtOnceOnlyIfTheyAreFewAndFast(String query, int count, int atOnce) {
         opened();
+        nanosPerCommand = 20_000;
+        commitFast(1, 20);
         FakeClient client = new FakeClient(ContractNode.CLIENT);
         Backpressure.ClientShare share =
                 new Backpressure(Limits.DEFAULTS, new Budget(1_000), new GroupCounters()).enter(client.clientKey());
@@ -165,7 +203,8 @@ class FastCommandTest {
                     index + 1, List.of(new PendingReads.Read(client, id, Bytes.utf8(query), Arrival.NEVER, share)));
         }
         loop.runAll();
-        commit(ContractNode.commands(ContractNode.CLIENT, 1, "fast"));
+
+        commitFast(21, 1);
         assertThat(client.answers()).hasSize(atOnce);
         loop.runAll();
         assertThat(client.answers()).hasSize(count);
@@ -244,9 +283,10 @@ class FastCommandTest {
         }
     }
 
-    private static final class HalfFast implements StateMachine {
+    private final class HalfFast implements StateMachine {
         @Override
         public Bytes apply(Command command) {
+            now += nanosPerCommand;
             return command.bytes();
         }
 
