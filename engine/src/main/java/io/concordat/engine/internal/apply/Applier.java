@@ -3,6 +3,7 @@ package io.concordat.engine.internal.apply;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Handover;
 import io.concordat.engine.ChangeFeed;
@@ -101,8 +102,8 @@ public final class Applier {
         void failed(Throwable cause);
     }
 
-    /** An executed command's reply, and the index of its batch. */
-    public record Executed(long index, CachedReply reply) {}
+    /** An executed command's reply, the index of its batch, and the digest of the bundle from which it was executed. */
+    public record Executed(long index, Hash bundle, CachedReply reply) {}
 
     public Applier(ReplicaContext context, ReplicaStart start, Routes routes, Listener listener) {
         this.counters = context.parts().counters;
@@ -400,8 +401,11 @@ public final class Applier {
     public void recall(Bytes session, long number, Consumer<@Nullable Executed> then) {
         onLoopOr(() -> then.accept(null), () -> {
             CachedReply reply = machine().reply(session, number);
-            long index = replies.indexOf(session, number);
-            then.accept(reply == null || index == 0 || standing.outvoted() ? null : new Executed(index, reply));
+            ExecutedRuns.Run run = replies.runWith(session, number);
+            then.accept(
+                    reply == null || run == null || standing.outvoted()
+                            ? null
+                            : new Executed(run.index(), run.bundle(), reply));
         });
     }
 

@@ -14,6 +14,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the results and events of executed batches to the clients that wait here. Confined to the applying loop. */
 final class CommandReplies {
@@ -77,9 +78,9 @@ final class CommandReplies {
         }
     }
 
-    /** The index of the batch that has executed this command; 0 if that is not stored. */
-    long indexOf(Bytes session, long number) {
-        return runs.indexOf(session, number);
+    /** Where this command was executed; null if that is not stored. */
+    ExecutedRuns.@Nullable Run runWith(Bytes session, long number) {
+        return runs.with(session, number);
     }
 
     private void reply(BundleResult result, long index, GroupMachine machine) {

@@ -1,23 +1,22 @@
 package io.concordat.engine.internal.apply;
 
-import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.execution.BundleResult;
-import io.concordat.error.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
-/** The log index of recently executed commands, for receipts. Confined to the applying loop. */
+/**
+ * From which bundle recent commands were executed, for receipts. Other bundles may hold other commands under the same
+ * numbers, also in the same batch. Confined to the applying loop.
+ */
 final class ExecutedRuns {
     private final int most;
     private final Deque<Run> runs = new ArrayDeque<>();
 
-    /** Consecutive commands of one bundle. */
-    private record Run(Bytes session, long first, int count, long index) {
-        boolean holds(Bytes ofSession, long number) {
-            return number >= first && number - first < count && session.equals(ofSession);
-        }
-    }
+    /** The commands from {@code first} to before {@code end}, executed from {@code bundle} in batch {@code index}. */
+    record Run(Bytes session, long first, long end, long index, Hash bundle) {}
 
     /** @param most how many bundles are stored; 0 where members give no receipts */
     ExecutedRuns(int most) {
@@ -25,24 +24,26 @@ final class ExecutedRuns {
     }
 
     void executed(BundleResult result, long index) {
-        ErrorCode error = result.error();
-        if (most == 0 || error != null || result.kind() != Bundle.Kind.COMMANDS) {
+        BundleResult.Origin origin = result.origin();
+        if (most == 0 || origin == null) {
             return;
         }
+        long end = result.firstNumber() + result.count();
         // Compact: a slice would keep the whole frame in memory.
-        runs.addLast(new Run(result.session().compact(), result.firstNumber(), result.count(), index));
+        runs.addLast(new Run(result.session().compact(), origin.firstNumber(), end, index, origin.bundle()));
         if (runs.size() > most) {
             runs.removeFirst();
         }
     }
 
-    /** The index of the first stored batch with the command, 0 for none. */
-    long indexOf(Bytes session, long number) {
+    /** Null if that run is no longer stored. */
+    @Nullable
+    Run with(Bytes session, long number) {
         for (Run run : runs) {
-            if (run.holds(session, number)) {
-                return run.index();
+            if (number >= run.first && number < run.end && run.session.equals(session)) {
+                return run;
             }
         }
-        return 0;
+        return null;
     }
 }

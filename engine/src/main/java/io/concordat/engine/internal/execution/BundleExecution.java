@@ -213,7 +213,7 @@ final class BundleExecution {
         if (fresh != null) {
             sessions.renew(session, nowNanos);
             Bytes results = known == 0 ? fresh.results() : Bytes.concat(earlier.toBytes(), fresh.results());
-            return BundleResult.of(bundle, (int) (session.next - firstNumber), results);
+            return BundleResult.executed(bundle, (int) (session.next - firstNumber), results, fresh.firstNumber());
         }
         return known > 0
                 ? BundleResult.of(bundle, known, earlier.toBytes())
@@ -222,14 +222,14 @@ final class BundleExecution {
 
     /** Executes new commands, fewer than asked for when the session's reply cache is full; null for none. */
     private @Nullable ReplyGroup execute(Session session, List<Bytes> commands) {
-        ByteWriter hashes = new ByteWriter(commands.size() * ReplyGroup.HASH_LENGTH + Hash.LENGTH);
+        ByteWriter marks = new ByteWriter(commands.size() * CommandMark.LENGTH + Hash.LENGTH);
         ByteWriter results = new ByteWriter(commands.size() * 24);
         Limits limits = sessions.limits();
         long room = sessions.replyRoom(session);
         int done = 0;
         for (Bytes command : commands) {
             // A session that acknowledges neither replies nor events must not fill the state.
-            if (hashes.size() + results.size() >= room || session.eventBytes * 2 > limits.sessionEventBytes()) {
+            if (marks.size() + results.size() >= room || session.eventBytes * 2 > limits.sessionEventBytes()) {
                 break;
             }
             try {
@@ -238,19 +238,19 @@ final class BundleExecution {
             } catch (CommandRefused refusal) {
                 results.u8(ReplyGroup.REFUSED).sized(refusal.result());
             }
-            Hash.appendPrefix(command, ReplyGroup.HASH_LENGTH, hashes);
+            rules.mark(command, marks);
             done++;
         }
         if (done == 0) {
             return null;
         }
-        ReplyGroup group = ReplyGroup.of(session.next, done, hashes, results);
+        ReplyGroup group = ReplyGroup.of(session.next, done, marks, results);
         sessions.executed(session, group);
         return group;
     }
 
     /** Appends the cached reply to {@code out}, or why there is none. */
-    private static void recall(Session session, long number, Bytes command, ByteWriter out) {
+    private void recall(Session session, long number, Bytes command, ByteWriter out) {
         if (number <= session.repliesAcked) {
             refuse(ErrorCode.REPLY_DROPPED, "number " + number + " was acknowledged", out);
             return;
@@ -259,7 +259,7 @@ final class BundleExecution {
         if (group == null) {
             throw new Invariant.Violation("no cached reply for number " + number + " of session " + session.id());
         }
-        if (group.hash(number).equals(shortHash(command))) {
+        if (rules.isMarkOf(group.mark(number), command)) {
             out.raw(group.result(number));
         } else {
             refuse(ErrorCode.NUMBER_REUSED, "number " + number + " was used for another command", out);
@@ -274,9 +274,5 @@ final class BundleExecution {
 
     private static void refuse(ErrorCode code, String message, ByteWriter out) {
         out.u8(ReplyGroup.REFUSED).sized(Bytes.utf8(code + " " + message));
-    }
-
-    private static Bytes shortHash(Bytes command) {
-        return Hash.of(command).bytes().slice(0, ReplyGroup.HASH_LENGTH);
     }
 }

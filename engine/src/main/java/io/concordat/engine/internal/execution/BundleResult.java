@@ -4,6 +4,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     again
  * @param error why the bundle as a whole has no results, or null
  * @param results the payload of a REPLIES frame: per command u8 outcome, u32 length, bytes
+ * @param origin null unless this bundle has made the state machine execute commands. It is not sent
  */
 public record BundleResult(
         Bytes session,
@@ -27,10 +29,30 @@ public record BundleResult(
         int count,
         @Nullable ErrorCode error,
         String message,
-        Bytes results) {
+        Bytes results,
+        @Nullable Origin origin) {
+    /** The commands from {@code firstNumber} on were executed from {@code bundle}. Those before got cached replies. */
+    public record Origin(Hash bundle, long firstNumber) {}
+
+    static BundleResult executed(Bundle bundle, int count, Bytes results, long firstExecuted) {
+        return of(bundle, count, results, new Origin(bundle.digest(), firstExecuted));
+    }
+
     static BundleResult of(Bundle bundle, int count, Bytes results) {
+        return of(bundle, count, results, null);
+    }
+
+    private static BundleResult of(Bundle bundle, int count, Bytes results, @Nullable Origin origin) {
         return new BundleResult(
-                bundle.session(), bundle.clientKey(), bundle.kind(), bundle.firstNumber(), count, null, "", results);
+                bundle.session(),
+                bundle.clientKey(),
+                bundle.kind(),
+                bundle.firstNumber(),
+                count,
+                null,
+                "",
+                results,
+                origin);
     }
 
     static BundleResult failed(Bundle bundle, ErrorCode error, String message) {
@@ -42,12 +64,13 @@ public record BundleResult(
                 bundle.count(),
                 error,
                 message,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                null);
     }
 
     /** For bundles without commands: the number that the client continues from, see {@code first_number} of REPLIES. */
     BundleResult withNumber(long number) {
-        return new BundleResult(session, clientKey, kind, number, count, error, message, results);
+        return new BundleResult(session, clientKey, kind, number, count, error, message, results, origin);
     }
 
     /** The results one by one; empty with an error. */
@@ -80,7 +103,7 @@ public record BundleResult(
         if (kind != Bundle.Kind.COMMANDS) {
             String why = tooLarge("answer", results.length(), mostBytes);
             return List.of(new BundleResult(
-                    session, clientKey, kind, firstNumber, count, ErrorCode.REPLY_DROPPED, why, Bytes.EMPTY));
+                    session, clientKey, kind, firstNumber, count, ErrorCode.REPLY_DROPPED, why, Bytes.EMPTY, null));
         }
         List<BundleResult> parts = new ArrayList<>();
         ByteWriter part = new ByteWriter(64);
@@ -111,7 +134,7 @@ public record BundleResult(
     }
 
     private BundleResult part(int first, int end, Bytes some) {
-        return new BundleResult(session, clientKey, kind, firstNumber + first, end - first, null, message, some);
+        return new BundleResult(session, clientKey, kind, firstNumber + first, end - first, null, message, some, null);
     }
 
     /**

@@ -25,4 +25,14 @@ public interface EpochRules {
     default long timeRecordedAt(long now, long timer) {
         return now + Math.max(5_000_000_000L, (timer - now) / 8);
     }
+
+    /** Appends the {@link CommandMark} under which the reply to {@code command} is cached. */
+    default void mark(Bytes command, ByteWriter out) {
+        CommandMark.appendChecksum(command, out);
+    }
+
+    /** Replies outlast an epoch, so an earlier revision may have made the {@code mark}. */
+    default boolean isMarkOf(Bytes mark, Bytes command) {
+        return CommandMark.isChecksumOf(mark, command) || CommandMark.isHashOf(mark, command);
+    }
 }

@@ -3,18 +3,15 @@ package io.concordat.engine.internal.execution;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cached replies of commands that were executed together: hashes of the commands, then the results exactly as a
+ * The cached replies of commands that were executed together: marks of the commands, then the results exactly as a
  * REPLIES frame carries them, so that the reply to a new bundle is a slice of the cache. Immutable; confined like its
  * session.
  */
 public final class ReplyGroup {
-    /** Of a command's SHA-256. Finding another command with the same 16 bytes takes 2^64 attempts. */
-    static final int HASH_LENGTH = 16;
 
     /** The outcome byte of a result: the state machine's reply. */
     static final int REPLY = 0;
@@ -34,22 +31,22 @@ public final class ReplyGroup {
         this.encoded = encoded;
     }
 
-    static ReplyGroup of(long firstNumber, int count, ByteWriter hashes, ByteWriter results) {
-        byte[] joined = new byte[4 + hashes.size() + results.size()];
+    static ReplyGroup of(long firstNumber, int count, ByteWriter marks, ByteWriter results) {
+        byte[] joined = new byte[4 + marks.size() + results.size()];
         new ByteWriter(16).u32(count).toBytes().copyTo(joined, 0);
-        int resultsAt = 4 + hashes.size();
-        hashes.toBytes().copyTo(joined, 4);
+        int resultsAt = 4 + marks.size();
+        marks.toBytes().copyTo(joined, 4);
         results.toBytes().copyTo(joined, resultsAt);
         return new ReplyGroup(firstNumber, count, Bytes.wrap(joined));
     }
 
     static ReplyGroup decode(long firstNumber, Bytes encoded) throws MalformedException {
         ByteReader in = new ByteReader(encoded);
-        int count = in.count(HASH_LENGTH + RESULT_HEAD);
+        int count = in.count(CommandMark.LENGTH + RESULT_HEAD);
         if (count == 0 || firstNumber <= 0) {
             throw new MalformedException("group of " + count + " replies from number " + firstNumber);
         }
-        in.raw(count * HASH_LENGTH);
+        in.raw(count * CommandMark.LENGTH);
         for (int i = 0; i < count; i++) {
             in.u8();
             in.sized(in.remaining());
@@ -72,25 +69,25 @@ public final class ReplyGroup {
 
     /** All results, in order, as on the wire. */
     Bytes results() {
-        int at = 4 + count * HASH_LENGTH;
+        int at = 4 + count * CommandMark.LENGTH;
         return encoded.slice(at, encoded.length() - at);
     }
 
-    Bytes hash(long number) {
-        return encoded.slice(4 + offset(number) * HASH_LENGTH, HASH_LENGTH);
+    Bytes mark(long number) {
+        return encoded.slice(4 + offset(number) * CommandMark.LENGTH, CommandMark.LENGTH);
     }
 
     /** One result as on the wire: u8 outcome, u32 length, bytes. */
     Bytes result(long number) {
         int[] known = ends == null ? findEnds() : ends;
         int offset = offset(number);
-        int from = offset == 0 ? 4 + count * HASH_LENGTH : known[offset - 1];
+        int from = offset == 0 ? 4 + count * CommandMark.LENGTH : known[offset - 1];
         return encoded.slice(from, known[offset] - from);
     }
 
     private int[] findEnds() {
         int[] found = new int[count];
-        int at = 4 + count * HASH_LENGTH;
+        int at = 4 + count * CommandMark.LENGTH;
         for (int i = 0; i < count; i++) {
             int length = 0;
             for (int b = 1; b <= 4; b++) {
@@ -110,12 +107,7 @@ public final class ReplyGroup {
     /**
      * The cached reply to one command of the client with {@code clientKey}.
      *
-     * @param commandHash the first bytes of the command's hash
      * @param refused whether {@code bytes} are "CODE message" rather than the state machine's reply
      */
-    public record CachedReply(Bytes clientKey, Bytes commandHash, boolean refused, Bytes bytes) {
-        public boolean answers(Bytes command) {
-            return Hash.of(command).bytes().slice(0, commandHash.length()).equals(commandHash);
-        }
-    }
+    public record CachedReply(Bytes clientKey, boolean refused, Bytes bytes) {}
 }

@@ -115,10 +115,7 @@ public final class Sessions {
         }
         Bytes result = group.result(number);
         return new CachedReply(
-                session.clientKey(),
-                group.hash(number),
-                result.get(0) == ReplyGroup.REFUSED,
-                result.slice(5, result.length() - 5));
+                session.clientKey(), result.get(0) == ReplyGroup.REFUSED, result.slice(5, result.length() - 5));
     }
 
     public int size() {

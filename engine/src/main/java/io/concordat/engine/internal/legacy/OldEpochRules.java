@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.legacy;
 
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.execution.CommandMark;
 import io.concordat.engine.internal.execution.EpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 
@@ -40,5 +42,15 @@ public enum OldEpochRules implements EpochRules {
     @Override
     public long timeRecordedAt(long now, long timer) {
         return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void mark(Bytes command, ByteWriter out) {
+        CommandMark.appendHash(command, out);
+    }
+
+    @Override
+    public boolean isMarkOf(Bytes mark, Bytes command) {
+        return CommandMark.isHashOf(mark, command);
     }
 }

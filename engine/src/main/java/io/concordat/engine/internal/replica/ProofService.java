@@ -3,6 +3,7 @@ package io.concordat.engine.internal.replica;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.disk.StorageException;
@@ -92,7 +93,7 @@ final class ProofService {
         List<LogEntry> entries = log.read(done.index(), done.index(), Integer.MAX_VALUE);
         List<RecordOp.Put> certificates =
                 log.records(RecordKind.CERTIFICATE, done.index(), done.index(), Receipt.MAX_CERTIFICATE);
-        Bundle bundle = entries.isEmpty() ? null : bundle(entries.get(0), asked);
+        Bundle bundle = entries.isEmpty() ? null : bundle(entries.get(0), done.bundle());
         if (bundle == null || certificates.isEmpty()) {
             return refusal(asked, ErrorCode.REPLY_DROPPED, "the log begins after batch " + done.index());
         }
@@ -106,21 +107,16 @@ final class ProofService {
                 certificates.get(0).payload(),
                 outcome,
                 List.of());
-        if (!done.reply().answers(part.command())) {
-            return refusal(asked, ErrorCode.NUMBER_REUSED, "another command was executed under this number");
-        }
+
         int self = context.self();
         Receipt.SignedReply reply = new Receipt.SignedReply(self, mine.sign(part.signedBytes(self)));
         return ProofFrames.reply(
                 context.groupId(), asked.id(), part.with(List.of(reply)).encode());
     }
 
-    private static @Nullable Bundle bundle(LogEntry entry, Question.ReceiptOf asked) {
+    private static @Nullable Bundle bundle(LogEntry entry, Hash digest) {
         for (Bundle bundle : entry.batch().bundles()) {
-            if (bundle.kind() == Bundle.Kind.COMMANDS
-                    && bundle.session().equals(asked.session())
-                    && bundle.firstNumber() <= asked.number()
-                    && asked.number() <= bundle.lastNumber()) {
+            if (bundle.digest().equals(digest)) {
                 return bundle;
             }
         }

@@ -1,0 +1,73 @@
+package io.concordat.engine.internal.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.batch.Bundle;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.EpochStart;
+import io.concordat.config.Limits;
+import io.concordat.config.Settings;
+import io.concordat.engine.internal.execution.BundleResult.Origin;
+import org.junit.jupiter.api.Test;
+
+/** How a retry is told from another command under the same number. */
+class CommandMarkTest {
+    // They have the same length and the same CRC32C.
+    private static final String COMMAND = "edknxurb";
+    private static final String TWIN = "vrsvxkqp";
+
+    private final TestGroup entries = new TestGroup();
+    private final TestClient client = TestGroup.client("a");
+    private GroupMachine machine = entries.machine;
+
+    @Test
+    void fromRevisionFourAChecksumTellsARetryFromAnotherCommand() {
+        openIn(4);
+        run(client.commands(1, COMMAND));
+
+        assertThat(run(client.commands(1, COMMAND))).isEqualTo("#0");
+        assertThat(run(client.commands(1, "edknxurc"))).isEqualTo("NUMBER_REUSED");
+        assertThat(run(client.commands(1, TWIN)))
+                .as("its own client's reply, and no execution")
+                .isEqualTo("#0");
+    }
+
+    @Test
+    void X20_revisionThreeStillHashesAndItsRepliesOutlastTheUpgrade() {
+        openIn(3);
+        run(client.commands(1, COMMAND));
+        assertThat(run(client.commands(1, TWIN))).isEqualTo("NUMBER_REUSED");
+
+        enter(4);
+        assertThat(run(client.commands(1, COMMAND))).isEqualTo("#0");
+        assertThat(run(client.commands(1, TWIN))).isEqualTo("NUMBER_REUSED");
+    }
+
+    @Test
+    void X21_receiptsNameOnlyTheBundleFromWhichACommandWasExecuted() {
+        openIn(4);
+        Bundle executed = client.commands(1, COMMAND);
+        Bundle longer = client.commands(1, TWIN, "next");
+
+        assertThat(machine.apply(entries.entry(1, executed, client.commands(1, TWIN), longer))
+                        .results())
+                .extracting(BundleResult::origin)
+                .containsExactly(new Origin(executed.digest(), 1), null, new Origin(longer.digest(), 2));
+    }
+
+    private void openIn(int revision) {
+        enter(revision);
+        machine.apply(entries.entry(1, client.open(1_000_000)));
+    }
+
+    private void enter(int revision) {
+        Settings settings = EpochSettings.encode(EpochStart.PLAIN.withRevision(revision), Settings.NONE);
+        machine = GroupMachine.continuing(
+                machine.freeze(), TestGroup.CONTEXT, Limits.DEFAULTS, settings, new MachineSource(Journal::new));
+    }
+
+    private String run(Bundle bundle) {
+        return TestGroup.describe(
+                machine.apply(entries.entry(1, bundle)).results().get(0));
+    }
+}
