@@ -93,15 +93,15 @@ public final class Main implements Runnable {
     private static final String TOUR =
             """
             concordat replicates one state machine over several nodes; a majority of them suffices.
-              concordat demo                   a whole cluster in one process, a crash included
-              concordat init c                 make a cluster of three nodes in directory c
-              concordat cluster up c           start them
+              concordat demo                   run a whole cluster in one process, with a crash
+              concordat init c                 create a cluster of three nodes in directory c
+              concordat cluster up c           start the nodes
               cd c; concordat counter add hits write, through the leader, to a majority of disks
-              concordat status                 who leads, and that all states are equal
+              concordat status                 show the leader, and whether all states are equal
               concordat member --help          add, replace and remove nodes while the cluster runs
-              concordat bench --service counter --outstanding 64   how fast, and nothing lost
-              concordat sim --seeds 1..100     the same code under simulated faults
-              concordat cluster down c         stop them;  --help: everything else""";
+              concordat bench --service counter --outstanding 64   measure the speed
+              concordat sim --seeds 1..100     run the same code under simulated faults
+              concordat cluster down c         stop the nodes; --help lists all commands""";
 
     @Option(
             names = "--version",

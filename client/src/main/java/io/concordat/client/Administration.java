@@ -48,8 +48,8 @@ public final class Administration {
      */
     public CompletableFuture<Long> saveSnapshot(int node, Duration timeout) {
         if (node != 0 && !client.allMembers().contains(node)) {
-            return CompletableFuture.failedFuture(
-                    new ClientException(ErrorCode.NO_SUCH_NODE, "node " + node + " is none of " + client.allMembers()));
+            return CompletableFuture.failedFuture(new ClientException(
+                    ErrorCode.NO_SUCH_NODE, "node " + node + " is not among the members " + client.allMembers()));
         }
         return Futures.map(ask(node, SNAPSHOT, node, timeout), Answer.AdminAnswer::index);
     }

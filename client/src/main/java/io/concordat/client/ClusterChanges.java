@@ -302,7 +302,8 @@ public final class ClusterChanges {
                 ? ClientException.of(Objects.requireNonNull(failure))
                 : new ClientException(answer.failure().error(), answer.failure().text());
         throw new ClientException(
-                why.isFinal() ? why.code() : ErrorCode.NOT_READY, "node " + node + " drew no key: " + why.reason());
+                why.isFinal() ? why.code() : ErrorCode.NOT_READY,
+                "node " + node + " could not generate a key: " + why.reason());
     }
 
     private static ClusterMember member(Configuration configuration, int node) {
@@ -319,7 +320,7 @@ public final class ClusterChanges {
     private static ClientException noSuchNode(Configuration configuration, int node) {
         return new ClientException(
                 ErrorCode.NO_SUCH_NODE,
-                "node " + node + " is none of "
+                "node " + node + " is not among the members "
                         + configuration.roster().members().stream()
                                 .map(MemberNames::shown)
                                 .toList());

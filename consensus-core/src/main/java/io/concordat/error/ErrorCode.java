@@ -13,8 +13,14 @@ public enum ErrorCode {
             false,
             1,
             "The state machine could not answer a query, or there was an unexpected error.",
-            "The log of the node names the cause. Report it unless it is in your state machine."),
-    NOT_LEADER(Outcome.REFUSED, true, 3, "This replica does not lead.", "The client follows the hint by itself."),
+            "The log of the node names the cause. Please report the error, unless its cause is in your"
+                    + " state machine."),
+    NOT_LEADER(
+            Outcome.REFUSED,
+            true,
+            3,
+            "This replica is not the leader.",
+            "The client goes to the leader automatically."),
     NO_QUORUM(
             Outcome.REFUSED,
             true,
@@ -26,15 +32,19 @@ public enum ErrorCode {
             true,
             4,
             "No answer came in time; the command may or may not have been executed.",
-            "Read the state. Submit it again only if a second execution does no harm."),
+            "Read the state. Submit the command again only if a second execution does no harm."),
     LEADERSHIP_LOST(
-            Outcome.UNKNOWN, true, 4, "The leader changed while the command was in flight.", "Retried by the client."),
+            Outcome.UNKNOWN,
+            true,
+            4,
+            "The leader changed while the command was in flight.",
+            "The client retries automatically."),
     BUSY(
             Outcome.REFUSED,
             true,
             3,
             "A limit of the node is reached; the request was rejected.",
-            "Send less, or later; see limits.*."),
+            "Send less, or try again later; see the settings limits.*."),
     NO_SPACE(
             Outcome.REFUSED,
             true,
@@ -64,14 +74,23 @@ public enum ErrorCode {
             "The group's state has reached its limit, in total or for this client.",
             "Delete what is not needed; see limits.state-bytes and limits.state-bytes-per-client."),
     CAS_MISMATCH(
-            Outcome.REFUSED, false, 5, "The current value differs from the expected one.", "Read it and try again."),
+            Outcome.REFUSED,
+            false,
+            5,
+            "The current value differs from the expected one.",
+            "Read the value and try again."),
     COUNTER_OVERFLOW(
             Outcome.REFUSED,
             false,
             5,
             "The sum is outside the given bounds or the 64-bit range.",
             "Use a smaller step, or set the counter."),
-    LOCK_BUSY(Outcome.REFUSED, false, 5, "Another owner holds the lock.", "Wait longer, or ask `lock info`."),
+    LOCK_BUSY(
+            Outcome.REFUSED,
+            false,
+            5,
+            "Another owner holds the lock.",
+            "Wait longer, or see who holds it with `lock info`."),
     QUEUE_SHARE(
             Outcome.REFUSED,
             false,
@@ -89,13 +108,13 @@ public enum ErrorCode {
             false,
             5,
             "The mode does not fit: a semaphore has one size, and an owner cannot take more than it holds.",
-            "Ask `lock info`, or release first."),
+            "See `lock info`, or release the lock first."),
     LOCK_LOST(
             Outcome.REFUSED,
             false,
             6,
             "The lock was lost while it was needed.",
-            "The program that ran under it was stopped. Refuse its fence at the resource."),
+            "The program that ran under the lock was stopped. Let the protected resource refuse the old fence."),
     DEADLOCK(Outcome.REFUSED, false, 5, "Waiting would cause a deadlock.", "Release what you hold, then try again."),
     LIMIT_REACHED(Outcome.REFUSED, false, 5, "The limiter is exhausted.", "Retry after the time given."),
     NO_LIMIT(
@@ -114,7 +133,8 @@ public enum ErrorCode {
             Outcome.REFUSED,
             false,
             8,
-            "The key is not enrolled, not for this role, or lacks the right. A join token works once, and expires.",
+            "The key is not enrolled, does not have this role, or lacks the necessary right. A join token"
+                    + " works once, and expires.",
             "Check the key file, and `concordat client ls`."),
     WRONG_CONFIGURATION(
             Outcome.REFUSED,
@@ -127,45 +147,50 @@ public enum ErrorCode {
             Outcome.REFUSED,
             false,
             8,
-            "A release, engine revision or version of a service is needed that is missing or not active.",
+            "A required release, engine revision or version of a service is missing or not active.",
             "Install the release that the message names. `concordat upgrade` activates what all voters have."),
-    DIRECTORY_IN_USE(Outcome.REFUSED, false, 1, "Another process holds the node directory.", "Stop it first."),
+    DIRECTORY_IN_USE(Outcome.REFUSED, false, 1, "Another process is using the node's directory.", "Stop it first."),
     STORAGE_FAILED(
-            Outcome.UNKNOWN, false, 1, "The disk failed or is corrupt; the replica has stopped.", "Look at the disk."),
+            Outcome.UNKNOWN,
+            false,
+            1,
+            "The disk failed or is corrupt; the replica has stopped.",
+            "Check the disk, and the file that the message names."),
     NUMBER_REUSED(
             Outcome.REFUSED,
             false,
             1,
-            "Other bytes were sent under this number before.",
+            "A different command was sent under this number before.",
             "The client is faulty: please report it."),
     REPLY_DROPPED(
             Outcome.UNKNOWN,
             false,
             1,
-            "The command ran, its reply was acknowledged and is no longer kept.",
+            "The command was executed. Its reply was acknowledged, and is no longer stored.",
             "The client is faulty: please report it."),
-    GAP(Outcome.REFUSED, true, 1, "Numbers before this one are missing.", "The client sends them again."),
-    SESSION_UNKNOWN(Outcome.REFUSED, false, 1, "The session was never opened, or has ended.", "Open a new one."),
+    GAP(Outcome.REFUSED, true, 1, "Earlier commands of the session are missing.", "The client sends them again."),
+    SESSION_UNKNOWN(Outcome.REFUSED, false, 1, "The session was never opened, or has ended.", "Open a new session."),
     SESSION_STALE(
             Outcome.REFUSED,
             true,
             1,
             "The request to open a session names a log index that is too old.",
-            "The client opens a session with a newer one."),
+            "The client opens a session with a newer index."),
     SESSION_LIMIT(
             Outcome.REFUSED,
             true,
             3,
             "The group has reached its limit of sessions.",
-            "Close some; see limits.sessions and limits.sessions-per-client."),
+            "Close some sessions; see limits.sessions and limits.sessions-per-client."),
     MALFORMED(
             Outcome.REFUSED,
             false,
             1,
             "The request is not valid.",
-            "See the message; limits.name-bytes bounds names, limits.bundle-bytes commands."),
+            "See the message; limits.name-bytes limits the size of names, and limits.bundle-bytes that of"
+                    + " commands."),
     BAD_SIGNATURE(Outcome.REFUSED, false, 8, "The signature does not match the key.", "Check the key file."),
-    CONNECTION_LOST(Outcome.UNKNOWN, true, 4, "The connection broke.", "Retried by the client."),
+    CONNECTION_LOST(Outcome.UNKNOWN, true, 4, "The connection broke.", "The client retries automatically."),
     VERIFICATION_FAILED(
             Outcome.REFUSED,
             false,
@@ -182,7 +207,7 @@ public enum ErrorCode {
             Outcome.REFUSED,
             true,
             1,
-            "A node or group was not ready in time, to serve or for a change.",
+            "A node or group did not become ready in time, either to serve requests or for a change.",
             "See `concordat member ls`, and the node's log: `concordat cluster logs`.");
 
     /** Whether the command was refused or may have been executed. */

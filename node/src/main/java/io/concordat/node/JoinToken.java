@@ -86,7 +86,7 @@ public final class JoinToken {
                 return Bytes.wrap(in.readNBytes(MAX_LENGTH));
             }
         } catch (MalformedException e) {
-            throw new IOException("it has another length", e);
+            throw new IOException("it has the wrong length", e);
         }
     }
 

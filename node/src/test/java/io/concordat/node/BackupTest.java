@@ -73,7 +73,7 @@ class BackupTest {
             assertThat(cluster.backup(file).indexes().get("main")).isGreaterThan(first);
 
             Path notes = Files.writeString(home.resolve("notes"), "keep");
-            assertThatThrownBy(() -> cluster.backup(notes)).hasMessageContaining("is no backup");
+            assertThatThrownBy(() -> cluster.backup(notes)).hasMessageContaining("is not a backup");
             assertThat(notes).hasContent("keep");
         }
     }

@@ -104,7 +104,7 @@ public final class BackupFile implements Closeable {
     public static ConfigRefused damaged(Path file, String why) {
         return new ConfigRefused(
                 ErrorCode.VERIFICATION_FAILED,
-                file + " is damaged or no backup: " + why + ". Nothing was written",
+                file + " is damaged or is not a backup: " + why + ". Nothing was written",
                 "a whole file that `concordat backup` has written");
     }
 

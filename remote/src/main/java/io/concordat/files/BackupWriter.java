@@ -27,7 +27,7 @@ public final class BackupWriter implements Closeable {
         try (InputFile old = InputFile.open(file)) {
             if (!old.first(1).isEmpty() && !BackupFile.isBackup(old)) {
                 throw ConfigRefused.usage(
-                        file + " exists and is no backup; nothing was touched", "a new file, or an earlier backup");
+                        file + " exists and is not a backup; nothing was touched", "a new file, or an earlier backup");
             }
         }
     }

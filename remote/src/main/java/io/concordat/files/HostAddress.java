@@ -56,7 +56,7 @@ public record HostAddress(String host, int port) {
         }
         Matcher bare = IPV6_AND_PORT.matcher(given);
         return bare.matches() && isHost(bare.group(1))
-                ? "'" + given + "' has two readings. Write [" + bare.group(1) + "]:" + bare.group(2)
+                ? "'" + given + "' is ambiguous. Write [" + bare.group(1) + "]:" + bare.group(2)
                         + " for an address and its port, or [" + given + "] for an address alone"
                 : null;
     }

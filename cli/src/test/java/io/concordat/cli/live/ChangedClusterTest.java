@@ -61,7 +61,7 @@ class ChangedClusterTest {
                             "config set protocol pbft", "4 voters",
                             "config set services counter", "only be added",
                             "config set tls false", "cannot change",
-                            "member promote 9", "none of [1, 2, 3]",
+                            "member promote 9", "not among the members [1, 2, 3]",
                             "member add --host a,b", "not a host",
                             "client add --name ../up", "cannot be the name",
                             "client revoke nobody", "no enrolled client")

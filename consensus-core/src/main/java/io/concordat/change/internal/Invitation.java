@@ -81,7 +81,7 @@ public record Invitation(int node, long expires, boolean promotes) {
         return configuration
                 .roster()
                 .member(node)
-                .orElseThrow(() -> new IllegalArgumentException("node " + node + " is no member any more"));
+                .orElseThrow(() -> new IllegalArgumentException("node " + node + " is no longer a member"));
     }
 
     /** The client key of {@code node}, under the name by which it is revoked when the node leaves. */

@@ -107,7 +107,7 @@ public final class Learner implements Protocol {
         } else if (event instanceof Event.DiskSpace space) {
             diskFull = space.full();
         } else {
-            out.refuse(event, ErrorCode.USAGE, "this node is no voter");
+            out.refuse(event, ErrorCode.USAGE, "this node is not a voter");
         }
         proceed(now);
         out.announce(Role.LEARNER, term, group.leader());

@@ -158,7 +158,7 @@ public final class MachineCalls {
         long times = count(failure.place());
         if (Long.bitCount(times) == 1) {
             LOG.warn(
-                    "At index {} {} (the same as {} times before). {} Correct the state machine.",
+                    "At index {} {} (this has happened {} times before). {} Correct the state machine.",
                     index,
                     failure.getMessage(),
                     times - 1,

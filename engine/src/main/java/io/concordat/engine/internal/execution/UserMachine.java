@@ -144,7 +144,7 @@ public final class UserMachine {
         try {
             return calls.reading("metrics", () -> copyOf(machine.metrics()));
         } catch (MachineFailure e) {
-            calls.report(e, moment.index(), "Its figures are missing.");
+            calls.report(e, moment.index(), "The state machine's metrics are missing.");
             return Collections.emptySortedMap();
         }
     }
@@ -165,8 +165,9 @@ public final class UserMachine {
             }
         }
         if (copy.size() < figures.size()) {
-            calls.warn("Figures of metrics() are left out: they are null, more than " + MAX_FIGURES
-                    + ", or their names have more than " + MAX_FIGURE_NAMES_BYTES + " bytes together.");
+            calls.warn("Some entries of metrics() are left out, because they are null, there are more than "
+                    + MAX_FIGURES + ", or their names have more than " + MAX_FIGURE_NAMES_BYTES
+                    + " bytes together.");
         }
         return copy;
     }
@@ -191,7 +192,7 @@ public final class UserMachine {
         try {
             return calls.reading("isFast", () -> machine.isFast(request));
         } catch (MachineFailure e) {
-            calls.report(e, moment.index(), "The request counts as slow.");
+            calls.report(e, moment.index(), "The request is treated as one that is not fast.");
             return false;
         }
     }
@@ -224,7 +225,7 @@ public final class UserMachine {
                 throw new ApplyFailedException("the search for a timer", moment.index(), e);
             }
             state.undo();
-            calls.report(e, moment.index(), "No timer of this group runs while it fails.");
+            calls.report(e, moment.index(), "No timer of this group runs while that call fails.");
             return OptionalLong.empty();
         }
     }

@@ -163,9 +163,9 @@ final class StoreFetch {
         }
         store.window().giveBack(present.node, present.hasTurn);
         if (!(message instanceof SnapshotMessage.Piece piece)) {
-            giveUp(present, "it does not have it, or cannot read it");
+            giveUp(present, "that node does not have the store, or cannot read it");
         } else if (piece.content().length() != StoreStreams.length(agreed.bytes(), number)) {
-            giveUp(present, "piece " + number + " has another length");
+            giveUp(present, "piece " + number + " has the wrong length");
         } else {
             write(present, number, piece.content());
         }

@@ -248,7 +248,8 @@ public final class PeerLink {
         Lane lane = hello.lane();
         if (dialler != null || lane == null) {
             return new RejectReason(
-                    ErrorCode.MALFORMED, "node " + endpoint.self() + " dials node " + node + ", not it us");
+                    ErrorCode.MALFORMED,
+                    "node " + endpoint.self() + " must dial node " + node + ", not the other way round");
         }
         PeerHello facts = hello();
         LaneChannel channel;
