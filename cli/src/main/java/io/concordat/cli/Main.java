@@ -21,6 +21,7 @@ import io.concordat.cli.command.JepsenCommand;
 import io.concordat.cli.command.LimitCommands;
 import io.concordat.cli.command.NodeCommand;
 import io.concordat.cli.command.RecoverCommand;
+import io.concordat.cli.command.ReferenceCommands.CommandsCommand;
 import io.concordat.cli.command.ReferenceCommands.CompletionCommand;
 import io.concordat.cli.command.ReferenceCommands.ErrorsCommand;
 import io.concordat.cli.command.RestoreCommand;
@@ -165,7 +166,7 @@ public final class Main implements Runnable {
                     args);
         }
         // Only the command that is asked for is set up: reflecting on all of them takes longer than most of them run.
-        boolean one = args.length > 0 && COMMANDS.containsKey(args[0]) && !args[0].equals("completion");
+        boolean one = args.length > 0 && COMMANDS.containsKey(args[0]) && !args[0].matches("commands|completion");
         return (one ? commandLine(List.of(args[0])) : whole()).execute(args);
     }
 
@@ -258,6 +259,7 @@ public final class Main implements Runnable {
         all.put("jepsen", JepsenCommand.class);
         all.put("verify", VerifyCommand.class);
         all.put("evidence", EvidenceCommand.class);
+        all.put("commands", CommandsCommand.class);
         all.put("errors", ErrorsCommand.class);
         all.put("config", ConfigCommand.class);
         all.put("completion", CompletionCommand.class);

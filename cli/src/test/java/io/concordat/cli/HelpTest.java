@@ -2,6 +2,7 @@ package io.concordat.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,24 @@ class HelpTest {
         assertThat(file).as("rewrite with -Dconcordat.golden=rewrite").exists();
         assertThat(help).isEqualTo(Files.readString(file));
         assertThat(help.lines()).allMatch(line -> line.length() <= 110);
+    }
+
+    @Test
+    void thePageOfCommandsIsWhatTheProgramPrints() throws IOException {
+        String printed = Ran.concordat("commands", "--markdown").exits(0).out();
+        Path page = Path.of("../docs/operate/commands.md");
+        if (REWRITE) {
+            Files.writeString(page, printed);
+        }
+        assertThat(Files.readString(page))
+                .as("rewrite with -Dconcordat.golden=rewrite")
+                .isEqualTo(printed);
+        for (ErrorCode code : ErrorCode.values()) {
+            assertThat(printed).as("the exit code of %s", code).containsPattern("\\| " + code.exit() + " \\| [A-Z]");
+        }
+        assertThat(Ran.json("commands").exits(0).objects())
+                .extracting(row -> row.get("command"))
+                .contains("init", "lock run", "member add");
     }
 
     @Test

@@ -4,20 +4,48 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.Json;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What the program says about itself: error codes and completion. */
+/** What the program says about itself: commands, error codes and completion. */
 public final class ReferenceCommands {
     private ReferenceCommands() {}
+
+    /** Lists the commands with their subcommands, which the help shows only one level at a time. */
+    @Command(name = "commands", description = "List all commands, including subcommands.")
+    public static final class CommandsCommand extends ResultCommand {
+        @Spec
+        private @Nullable CommandSpec spec;
+
+        @Option(names = "--markdown", description = "Print the page docs/operate/commands.md.")
+        private boolean markdown;
+
+        @Override
+        public Integer call() throws IOException {
+            CommandSpec program = Objects.requireNonNull(spec).root();
+            if (markdown) {
+                String page = CommandsPage.markdown(program);
+                output.result(Map.of("markdown", page), page.stripTrailing());
+            } else {
+                output.list(CommandsPage.commands(program)
+                        .map(command -> Json.object(
+                                "command", CommandsPage.name(command), "purpose", CommandsPage.description(command)))
+                        .toList());
+            }
+            return 0;
+        }
+    }
 
     /** Explains error codes. */
     @Command(
