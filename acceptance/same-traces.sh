@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Two commits behave the same: 1,000 simulated seeds of each protocol under all faults and changes of the cluster have equal
 # trace hashes, which cover what ran when and how long every message was. For changes that only move, rename or merge code.
+# With one commit on both sides, it shows that a seed gives the same trace in another process.
 #   BEFORE=COMMIT [AFTER=COMMIT] [TIME=4s] acceptance/same-traces.sh [SCALE]     (AFTER: what is checked out)
 . "$(dirname "$0")/lib.sh"
 # With it, both commits would run the same classes.
@@ -25,11 +26,11 @@ traces() {
 
 STATISTICS=""
 for protocol in raft pbft; do
-  for commit in "$BEFORE" "$AFTER"; do
-    step "$protocol-$commit" traces "$commit" "$protocol" || { say "no traces of $commit"; exit 1; }
+  for side in BEFORE AFTER; do
+    step "$protocol-$side" traces "${!side}" "$protocol" || { say "no traces of ${!side}"; exit 1; }
   done
-  expect "$protocol: $BEFORE $(cat "$STATE/$protocol-$BEFORE"), $AFTER $(cat "$STATE/$protocol-$AFTER")" \
-    cmp -s "$STATE/$protocol-$BEFORE" "$STATE/$protocol-$AFTER"
-  STATISTICS="$STATISTICS,\"$protocol\":[\"$(cut -d' ' -f2 "$STATE/$protocol-$BEFORE")\",\"$(cut -d' ' -f2 "$STATE/$protocol-$AFTER")\"]"
+  expect "$protocol: $BEFORE $(cat "$STATE/$protocol-BEFORE"), $AFTER $(cat "$STATE/$protocol-AFTER")" \
+    cmp -s "$STATE/$protocol-BEFORE" "$STATE/$protocol-AFTER"
+  STATISTICS="$STATISTICS,\"$protocol\":[\"$(cut -d' ' -f2 "$STATE/$protocol-BEFORE")\",\"$(cut -d' ' -f2 "$STATE/$protocol-AFTER")\"]"
 done
 finish "{\"seeds\":$SEEDS,\"before\":\"$BEFORE\",\"after\":\"$AFTER\"$STATISTICS}"

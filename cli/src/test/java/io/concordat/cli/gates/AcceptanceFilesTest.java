@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +49,30 @@ class AcceptanceFilesTest {
                 .toList();
         assertThat(cited).isNotEmpty().allSatisfy(name -> assertThat(ACCEPTANCE.resolve(name + ".sh"))
                 .exists());
+    }
+
+    /** A message that is reworded would otherwise make its script fail for ever. */
+    @Test
+    void theProgramStillPrintsWhatScriptsLookFor() {
+        String sources = SourceTree.files(SourceTree.root(), ".java", ".js", ".html").stream()
+                .filter(file -> file.toString().contains("/src/main/"))
+                .map(SourceTree::read)
+                .collect(Collectors.joining())
+                .replaceAll("\"\\s*\\+ \"", "");
+        Map<String, List<String>> phrases = Map.of(
+                "byzantine-process", List.of(" Byzantine actions", " is cut off", " was dropped"),
+                "durable-state", List.of("the durable store lacks the checkpoint", "fetching the durable store"),
+                "kubernetes", List.of("' does not resolve"),
+                "snapshots", List.of("fetching the snapshot"),
+                "status-page", List.of("all members ready"),
+                "verify-finds-changed-bytes", List.of(" from offset"),
+                "wrong-answers-are-found", List.of("not linearizable", "one-lock-holder"));
+        phrases.forEach((script, ofScript) -> ofScript.forEach(phrase -> {
+            assertThat(SourceTree.read(ACCEPTANCE.resolve(script + ".sh"))).contains(phrase.strip());
+            assertThat(sources.contains(phrase))
+                    .as("%s looks for '%s'", script, phrase)
+                    .isTrue();
+        }));
     }
 
     @Test
