@@ -2,7 +2,7 @@ package io.concordat.engine.internal.legacy;
 
 import io.concordat.engine.internal.snapshot.ChunkCutter;
 import io.concordat.engine.internal.snapshot.KeyedChunks;
-import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.KeyedSummary;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +14,7 @@ public final class BucketChunks implements KeyedChunks {
 
     private final BucketState state;
     private final ChunkCutter cutter;
-    private final Manifest.Buckets summary;
+    private final BucketSummary summary;
     private int next;
 
     public BucketChunks(BucketState state, ChunkCutter cutter) {
@@ -25,7 +25,7 @@ public final class BucketChunks implements KeyedChunks {
         while (perSection > 1 && bytes * perSection / BucketDigests.BUCKETS > SECTION_BYTES) {
             perSection /= 2;
         }
-        this.summary = new Manifest.Buckets(state.buckets(), perSection);
+        this.summary = new BucketSummary(state.buckets(), perSection);
     }
 
     @Override
@@ -53,7 +53,7 @@ public final class BucketChunks implements KeyedChunks {
     }
 
     @Override
-    public Manifest.Keyed summary() {
+    public KeyedSummary summary() {
         return summary;
     }
 }

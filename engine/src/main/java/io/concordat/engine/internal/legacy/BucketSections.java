@@ -5,6 +5,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
+import io.concordat.engine.internal.snapshot.KeyedSections;
 import io.concordat.engine.internal.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.engine.internal.snapshot.Manifest.Chunk;
@@ -15,35 +16,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the keyed state that {@link BucketChunks} has written. */
-public final class BucketSections {
-    private BucketSections() {}
-
-    /** The caller checks the root. */
-    public static MerkleState load(SnapshotStore store, Manifest manifest, Manifest.Buckets buckets)
-            throws IOException {
+public record BucketSections(SnapshotStore store, Manifest manifest, BucketSummary buckets) implements KeyedSections {
+    @Override
+    public MerkleState load() throws IOException {
         MerkleState state = new MerkleState();
         int next = 0;
         for (int section = 0; section < buckets.sections(); section++) {
-            next = read(store, manifest, section, next, state);
+            next = read(section, next, state);
         }
         return state;
     }
 
-    /** Checks each section against its digests, and shows its entries to {@code copy}. Holds one at a time. */
-    public static void verify(SnapshotStore store, Manifest manifest, Manifest.Buckets buckets, View.Visitor copy)
-            throws IOException {
+    @Override
+    public void verify(View.Visitor copy) throws IOException {
         int next = 0;
         for (int section = 0; section < buckets.sections(); section++) {
             MerkleState part = new MerkleState();
-            next = read(store, manifest, section, next, part);
+            next = read(section, next, part);
             LoadedSnapshot.mustBe(manifest, buckets.section(section).root(), part.root());
             part.scan(Bytes.EMPTY, Bytes.EMPTY, copy);
         }
     }
 
     /** Puts the entries of {@code section} into {@code state}; returns the first chunk after it. */
-    private static int read(SnapshotStore store, Manifest manifest, int section, int first, MerkleState state)
-            throws IOException {
+    private int read(int section, int first, MerkleState state) throws IOException {
         List<Chunk> chunks = manifest.chunks();
         Bytes begun = Bytes.EMPTY;
         int i = first;

@@ -18,5 +18,5 @@ public interface KeyedChunks {
     /** Writes about a chunk; returns false if nothing was left. */
     boolean writeNext() throws IOException;
 
-    Manifest.Keyed summary();
+    KeyedSummary summary();
 }

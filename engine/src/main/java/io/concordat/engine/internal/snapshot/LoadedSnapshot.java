@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.snapshot;
 
-import io.concordat.api.View;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
@@ -13,10 +12,9 @@ import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.legacy.BucketSections;
+import io.concordat.engine.internal.legacy.BucketSummary;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
-import io.concordat.engine.internal.snapshot.Manifest.Chunk;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.engine.internal.state.TreeRecords;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
@@ -41,9 +39,7 @@ import org.slf4j.Logger;
 public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable InputStream own, boolean newRules) {
     /** Reads all of it; takes as long as the disk and the hashing need, so not for loops that serve clients. */
     public static LoadedSnapshot load(SnapshotStore store, Manifest manifest) throws IOException {
-        MerkleState state = manifest.keyed() instanceof Manifest.Buckets buckets
-                ? BucketSections.load(store, manifest, buckets)
-                : new MerkleState(readTree(store, manifest, TreeRecords::read));
+        MerkleState state = sections(store, manifest).load();
         mustBe(manifest, manifest.keyed().root(), state.root());
         mustBe(manifest, manifest.own(), ownDigest(store, manifest));
         store.requireCheckpoint(manifest);
@@ -105,13 +101,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
      */
     static void verify(SnapshotStore store, Manifest manifest) throws IOException {
         MerkleState facts = new MerkleState();
-        View.Visitor copy = GroupMachine.copyingFacts(facts);
-        if (manifest.keyed() instanceof Manifest.Buckets buckets) {
-            BucketSections.verify(store, manifest, buckets, copy);
-        } else {
-            Hash found = readTree(store, manifest, (in, length) -> TreeRecords.rootOf(in, length, copy));
-            mustBe(manifest, manifest.keyed().root(), found);
-        }
+        sections(store, manifest).verify(GroupMachine.copyingFacts(facts));
         mustBe(manifest, manifest.own(), ownDigest(store, manifest));
         String wrong =
                 GroupMachine.contradiction(facts, manifest.index(), manifest.clusterNanos(), manifest.membership());
@@ -123,19 +113,10 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         }
     }
 
-    private interface TreeReader<T> {
-        T read(InputStream in, long length) throws IOException, MalformedException;
-    }
-
-    private static <T> T readTree(SnapshotStore store, Manifest manifest, TreeReader<T> reader) throws IOException {
-        long length = manifest.chunks().subList(0, manifest.keyedChunks()).stream()
-                .mapToLong(Chunk::length)
-                .sum();
-        try {
-            return reader.read(store.keyedBytes(manifest), length);
-        } catch (MalformedException e) {
-            throw DamagedSnapshotException.disproved(manifest.index(), String.valueOf(e.getMessage()));
-        }
+    private static KeyedSections sections(SnapshotStore store, Manifest manifest) {
+        return manifest.keyed() instanceof BucketSummary buckets
+                ? new BucketSections(store, manifest, buckets)
+                : new TreeSections(store, manifest);
     }
 
     private static Hash ownDigest(SnapshotStore store, Manifest manifest) throws IOException {

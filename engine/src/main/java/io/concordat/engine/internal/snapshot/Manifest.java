@@ -9,7 +9,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.StoreRecord;
-import io.concordat.engine.internal.legacy.BucketDigests;
+import io.concordat.engine.internal.legacy.BucketSummary;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.snapshot.SnapshotSchedule.Pace;
 import io.concordat.protocol.SnapshotMark;
@@ -17,6 +17,7 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ public record Manifest(
         Membership membership,
         long clusterNanos,
         Pace pace,
-        Keyed keyed,
+        KeyedSummary keyed,
         @Nullable Hash own,
         List<Chunk> chunks,
         @Nullable Summary store) {
@@ -46,57 +47,16 @@ public record Manifest(
     static final int MAX_PIECES = MAX_CHUNKS + (int) (Summary.MAX_BYTES / Chunk.MAX);
 
     /** Most bytes of an encoded manifest. */
-    public static final int MAX_BYTES = (1 << 18) + BucketDigests.LENGTH + MAX_CHUNKS * Chunk.ENCODED;
+    public static final int MAX_BYTES = (1 << 18) + BucketSummary.DECODER.digestBytes() + MAX_CHUNKS * Chunk.ENCODED;
 
-    private static final Bytes OF_BUCKETS = Bytes.utf8("concordat/snapshot/1\n");
-    private static final Bytes OF_TREE = Bytes.utf8("concordat/snapshot/2\n");
+    private static final Map<Bytes, KeyedSummary.Decoder> VERSIONS =
+            Map.of(TreeSummary.MAGIC, TreeSummary.DECODER, BucketSummary.MAGIC, BucketSummary.DECODER);
 
     /** What the machine has beside keyed state: nothing, a structure, or a durable store. */
     private static final int ONLY_KEYED = 0;
 
     private static final int WITH_OWN = 1;
     private static final int WITH_STORE = 2;
-
-    /** What a manifest says about the keyed state. Its kind is the version of the format. */
-    public sealed interface Keyed {
-        Hash root();
-
-        /** The section of the machine's own structure. */
-        int ownSection();
-    }
-
-    /** Sections are numbered in order, each with so many neighbouring buckets. */
-    public record Buckets(BucketDigests digests, int perSection) implements Keyed {
-        @Override
-        public Hash root() {
-            return digests.root();
-        }
-
-        @Override
-        public int ownSection() {
-            return sections();
-        }
-
-        public int sections() {
-            return BucketDigests.BUCKETS / perSection;
-        }
-
-        /** Of a state that holds the entries of {@code section} alone. */
-        public BucketDigests section(int section) {
-            byte[] part = new byte[BucketDigests.LENGTH];
-            int length = perSection * Hash.LENGTH;
-            digests.all().slice(section * length, length).copyTo(part, section * length);
-            return new BucketDigests(Bytes.wrap(part));
-        }
-    }
-
-    /** Sections are numbered by their first keys. */
-    public record Tree(Hash root) implements Keyed {
-        @Override
-        public int ownSection() {
-            return -1;
-        }
-    }
 
     public Manifest {
         chunks = List.copyOf(chunks);
@@ -139,24 +99,17 @@ public record Manifest(
 
     public Bytes encode() {
         Bytes members = membership.encode();
-        ByteWriter out = new ByteWriter(BucketDigests.LENGTH + members.length() + 256 + chunks.size() * Chunk.ENCODED);
-        Buckets buckets = keyed instanceof Buckets some ? some : null;
-        out.raw(buckets == null ? OF_TREE : OF_BUCKETS)
-                .u64(index)
-                .u64(term)
-                .raw(hash.bytes())
-                .sized(members);
+        ByteWriter out =
+                new ByteWriter(keyed.digests().length() + members.length() + 256 + chunks.size() * Chunk.ENCODED);
+        out.raw(keyed.magic()).u64(index).u64(term).raw(hash.bytes()).sized(members);
         out.u64(clusterNanos).u64(pace.bytes()).u64(pace.commands());
-        out.raw(buckets == null ? keyed.root().bytes() : buckets.digests().all());
+        out.raw(keyed.digests());
         if (store != null) {
             out.u8(WITH_STORE).raw(StoreRecord.encode(store));
         } else {
             out.u8(own == null ? ONLY_KEYED : WITH_OWN).raw(own == null ? Bytes.EMPTY : own.bytes());
         }
-        if (buckets != null) {
-            out.u32(buckets.perSection());
-        }
-        out.u32(chunks.size());
+        out.raw(keyed.layout()).u32(chunks.size());
         for (Chunk chunk : chunks) {
             out.u32(chunk.section())
                     .u32(chunk.length())
@@ -168,9 +121,8 @@ public record Manifest(
 
     public static Manifest decode(Bytes encoded) throws MalformedException {
         ByteReader in = new ByteReader(encoded);
-        Bytes magic = in.raw(OF_TREE.length());
-        boolean tree = magic.equals(OF_TREE);
-        if (!tree && !magic.equals(OF_BUCKETS)) {
+        KeyedSummary.Decoder version = VERSIONS.get(in.raw(TreeSummary.MAGIC.length()));
+        if (version == null) {
             throw new MalformedException("not a snapshot manifest of version 1 or 2");
         }
         long index = in.u64();
@@ -179,14 +131,14 @@ public record Manifest(
         Membership membership = Membership.decode(in.sized(1 << 18));
         long clusterNanos = in.u64();
         Pace pace = new Pace(in.u64(), in.u64());
-        Bytes digests = in.raw(tree ? Hash.LENGTH : BucketDigests.LENGTH);
+        Bytes digests = in.raw(version.digestBytes());
         int beside = in.u8();
         if (beside > WITH_STORE) {
             throw new MalformedException("not a kind of state: " + beside);
         }
         Hash own = beside == WITH_OWN ? new Hash(in.raw(Hash.LENGTH)) : null;
         Summary store = beside == WITH_STORE ? StoreRecord.decode(in) : null;
-        Keyed keyed = tree ? new Tree(new Hash(digests)) : new Buckets(new BucketDigests(digests), perSection(in));
+        KeyedSummary keyed = version.decode(digests, in);
         List<Chunk> chunks = chunks(in, keyed, own != null);
         in.end();
         if (index < 1 || term < 0 || clusterNanos < 0 || pace.bytes() < 0 || pace.commands() < 0) {
@@ -195,15 +147,7 @@ public record Manifest(
         return new Manifest(index, term, hash, membership, clusterNanos, pace, keyed, own, chunks, store);
     }
 
-    private static int perSection(ByteReader in) throws MalformedException {
-        int buckets = in.u32();
-        if (buckets < 1 || buckets > BucketDigests.BUCKETS || Integer.bitCount(buckets) != 1) {
-            throw new MalformedException("sections of " + buckets + " buckets");
-        }
-        return buckets;
-    }
-
-    private static List<Chunk> chunks(ByteReader in, Keyed keyed, boolean own) throws MalformedException {
+    private static List<Chunk> chunks(ByteReader in, KeyedSummary keyed, boolean own) throws MalformedException {
         int count = in.count(Chunk.ENCODED);
         if (count > MAX_CHUNKS) {
             throw new MalformedException(count + " chunks, the limit is " + MAX_CHUNKS);
@@ -213,10 +157,7 @@ public record Manifest(
         for (int i = 0; i < count; i++) {
             Chunk chunk = new Chunk(in.u32(), in.u32(), new Hash(in.raw(Hash.LENGTH)), in.u32());
             int section = chunk.section();
-            boolean follows = keyed instanceof Buckets buckets
-                    ? section >= last && section < buckets.sections()
-                    : section >= 0 && last >= 0;
-            if (section == keyed.ownSection() ? !own : !follows) {
+            if (section == keyed.ownSection() ? !own : !keyed.mayFollow(section, last)) {
                 throw new MalformedException("section " + section + " after " + last);
             }
             if (chunk.length() < 1 || chunk.length() > Chunk.MAX) {

@@ -263,7 +263,7 @@ public final class SnapshotWriter {
             draft.discard();
         }
 
-        private Manifest finish(Manifest.Keyed summary) throws IOException {
+        private Manifest finish(KeyedSummary summary) throws IOException {
             Frozen own = frozen.own();
             if (own != null && store != null) {
                 draft.restore(frozen.index(), store, own);

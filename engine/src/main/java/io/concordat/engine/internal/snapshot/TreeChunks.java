@@ -21,13 +21,13 @@ final class TreeChunks implements KeyedChunks {
 
     private final TreeRecords records;
     private final ChunkCutter cutter;
-    private final Manifest.Tree summary;
+    private final TreeSummary summary;
     private final ByteBuffer header = ByteBuffer.allocate(TreeRecords.HEADER);
 
     TreeChunks(TreeState tree, ChunkCutter cutter) {
         this.records = new TreeRecords(tree);
         this.cutter = cutter;
-        this.summary = new Manifest.Tree(tree.root());
+        this.summary = new TreeSummary(tree.root());
     }
 
     @Override
@@ -59,7 +59,7 @@ final class TreeChunks implements KeyedChunks {
     }
 
     @Override
-    public Manifest.Keyed summary() {
+    public KeyedSummary summary() {
         return summary;
     }
 }

@@ -108,7 +108,7 @@ class PatchedSnapshotsTest {
     void aManifestThatClaimsTheRootOfAnotherStateIsDisproved() throws Exception {
         SnapshotStore store = SnapshotStore.open(folder);
         MerkleState state = States.withGroupFacts(2, States.of(4, 500, 50));
-        Manifest.Tree signed = new Manifest.Tree(state.root());
+        TreeSummary signed = new TreeSummary(state.root());
         change(state, 500, 1);
         Manifest m = States.write(store, 2, state);
         Manifest lie = new Manifest(2, m.term(), m.hash(), m.membership(), 0, m.pace(), signed, null, m.chunks(), null);

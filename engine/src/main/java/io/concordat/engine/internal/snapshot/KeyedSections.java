@@ -1,0 +1,14 @@
+package io.concordat.engine.internal.snapshot;
+
+import io.concordat.api.View;
+import io.concordat.engine.internal.state.MerkleState;
+import java.io.IOException;
+
+/** Reads the keyed state of one snapshot from its chunks. */
+public interface KeyedSections {
+    /** The caller checks the root. */
+    MerkleState load() throws IOException;
+
+    /** Checks the state against the manifest, and shows its entries to {@code copy}. Holds few of them at a time. */
+    void verify(View.Visitor copy) throws IOException;
+}

@@ -1,0 +1,39 @@
+package io.concordat.engine.internal.snapshot;
+
+import io.concordat.api.View;
+import io.concordat.bytes.Hash;
+import io.concordat.bytes.MalformedException;
+import io.concordat.engine.internal.snapshot.Manifest.Chunk;
+import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.engine.internal.state.TreeRecords;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** Reads the keyed state that {@link TreeChunks} has written. */
+record TreeSections(SnapshotStore store, Manifest manifest) implements KeyedSections {
+    private interface Reader<T> {
+        T read(InputStream in, long length) throws IOException, MalformedException;
+    }
+
+    @Override
+    public MerkleState load() throws IOException {
+        return new MerkleState(read(TreeRecords::read));
+    }
+
+    @Override
+    public void verify(View.Visitor copy) throws IOException {
+        Hash found = read((in, length) -> TreeRecords.rootOf(in, length, copy));
+        LoadedSnapshot.mustBe(manifest, manifest.keyed().root(), found);
+    }
+
+    private <T> T read(Reader<T> reader) throws IOException {
+        long length = manifest.chunks().subList(0, manifest.keyedChunks()).stream()
+                .mapToLong(Chunk::length)
+                .sum();
+        try {
+            return reader.read(store.keyedBytes(manifest), length);
+        } catch (MalformedException e) {
+            throw DamagedSnapshotException.disproved(manifest.index(), String.valueOf(e.getMessage()));
+        }
+    }
+}
