@@ -22,8 +22,8 @@ final class PackageOrder {
             "net",
             "peer client guest handshake trust frame socket",
             "simulation",
-            "twins restore faults clients cluster monitor world plan byzantine invariants machines network disk"
-                    + " cpu time");
+            "shrinking twins restore faults clients cluster monitor world plan byzantine invariants machines"
+                    + " network disk cpu time");
 
     private static final Pattern INTERNAL =
             Pattern.compile("io\\.concordat\\.([a-z]+)\\.internal\\.(?!legacy)([a-z]+)(\\..*)?");

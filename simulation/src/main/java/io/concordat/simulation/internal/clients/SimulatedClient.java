@@ -10,8 +10,6 @@ import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.FaultKind;
-import io.concordat.simulation.internal.SimulatedLimiterClient;
-import io.concordat.simulation.internal.SimulatedServiceClient;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;

@@ -2,8 +2,8 @@ package io.concordat.simulation.internal.faults;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.simulation.internal.SimulatedServiceClient;
 import io.concordat.simulation.internal.clients.SimulatedClient;
+import io.concordat.simulation.internal.clients.SimulatedServiceClient;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.invariants.Invariants;

@@ -1,4 +1,4 @@
-package io.concordat.simulation.internal;
+package io.concordat.simulation.internal.shrinking;
 
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Simulation.Shrunk;

@@ -1,4 +1,4 @@
-package io.concordat.simulation.internal;
+package io.concordat.simulation.internal.clients;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
