@@ -12,6 +12,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Verification finds classes that do not fit an old library. -->
+    <test.verification />
     <!-- As Spring Boot 3.0 manages them. -->
     <spring-boot.version>3.0.13</spring-boot.version>
     <netty.version>4.1.101.Final</netty.version>
