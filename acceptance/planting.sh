@@ -87,7 +87,8 @@ plant() {
 named_test_jobs() {
   local bug module classes
   for bug in "$@"; do
-    [ -f "$SCRATCH/plant/$bug/failure" ] && continue
+    # A run that was interrupted keeps its verdicts.
+    [ -f "$SCRATCH/plant/$bug/failure" ] || [ -f "$STATE/$bug" ] && continue
     for module in $(named_tests "$bug" | cut -d' ' -f1 | sort -u); do
       classes=$(named_tests "$bug" | sed -n "s/^$module //p" | paste -sd' ')
       echo "$bug $SCRATCH/plant/$bug/classes/:$SCRATCH/$module/target/test-classes/:$SCRATCH/engine/target/test-classes/:$(base_classes | sed 's|:|/:|g') $classes"

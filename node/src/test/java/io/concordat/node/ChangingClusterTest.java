@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Every kind of change, in nodes with ports and disks, while a client writes. */
 class ChangingClusterTest {
     @ParameterizedTest
-    @CsvSource({"raft, 3, pbft", "pbft, 4, raft"})
+    @CsvSource("raft, 3, pbft")
     void aClientLosesNothingWhileEverythingChanges(String protocol, int nodes, String other, @TempDir Path directory)
             throws Exception {
         try (PortCluster cluster = new PortCluster(directory, protocol, nodes, Map.of("groups", "ledger"));
@@ -71,6 +72,15 @@ class ChangingClusterTest {
             }
             assertThat(cluster.failures).isEmpty();
         }
+    }
+
+    /** {@link ConcordatAdminTest} switches in both directions in each build. */
+    @Tag("nightly")
+    @ParameterizedTest
+    @CsvSource("pbft, 4, raft")
+    void aClusterThatBeginsUnderPbftLosesNothingEither(
+            String protocol, int nodes, String other, @TempDir Path directory) throws Exception {
+        aClientLosesNothingWhileEverythingChanges(protocol, nodes, other, directory);
     }
 
     private static void change(PortCluster cluster, String protocol) throws Exception {

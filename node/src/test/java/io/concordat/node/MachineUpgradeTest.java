@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ class MachineUpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
+    @ValueSource(strings = "raft")
     void theOldVersionRunsUntilAllHaveTheNewOneAndItIsActivated(String protocol) {
         try (TestCluster cluster = (protocol.equals("raft") ? TestCluster.raft(3) : TestCluster.pbft(4))
                 .host("g", FIRST)
@@ -67,6 +68,14 @@ class MachineUpgradeTest {
             assertThat(send(group, "e")).isEqualTo("5 in version 2");
             assertThat(ask(group, "opened by 2")).isEqualTo("after 3");
         }
+    }
+
+    /** The simulator upgrades machines under PBFT in each build. */
+    @Tag("nightly")
+    @ParameterizedTest
+    @ValueSource(strings = "pbft")
+    void theRolloutIsTheSameUnderPbft(String protocol) {
+        theOldVersionRunsUntilAllHaveTheNewOneAndItIsActivated(protocol);
     }
 
     @Test

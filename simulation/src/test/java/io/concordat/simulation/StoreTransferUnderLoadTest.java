@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,13 +29,20 @@ class StoreTransferUnderLoadTest {
     private Member away;
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
+    @ValueSource(strings = "raft")
     void oneTransferIsEnoughAlsoIfItsImportIsSlow(String protocol) {
         fallBehind(protocol, 6);
         cluster.slowImport(0, 35_000);
         away.start();
         assertThat(millisUntilCaughtUp()).isGreaterThan(35_000);
         assertThat(stores.streams()).isEqualTo(1);
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @ValueSource(strings = "pbft")
+    void aSlowImportNeedsOneTransferUnderPbftToo(String protocol) {
+        oneTransferIsEnoughAlsoIfItsImportIsSlow(protocol);
     }
 
     @ParameterizedTest
@@ -64,7 +72,7 @@ class StoreTransferUnderLoadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
+    @ValueSource(strings = "raft")
     void anotherMemberStillHasTheStoreWhenTheFirstFailsLate(String protocol) {
         fallBehind(protocol, 36);
         away.start();
@@ -75,6 +83,13 @@ class StoreTransferUnderLoadTest {
                 .forEach(store -> store.unreadableFrom = 35 * MIB);
         millisUntilCaughtUp();
         assertThat(stores.streams()).isEqualTo(2);
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @ValueSource(strings = "pbft")
+    void anotherMemberStillHasTheStoreUnderPbftToo(String protocol) {
+        anotherMemberStillHasTheStoreWhenTheFirstFailsLate(protocol);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.concordat.files.ClusterFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +22,7 @@ class ClientKeysTest {
     private Path home;
 
     @ParameterizedTest
-    @CsvSource({"raft, 3", "pbft, 4"})
+    @CsvSource("raft, 3")
     void F17_keysAreAddedAndRevokedByRestartingNodesOneAfterTheOther(String protocol, int nodes) throws Exception {
         try (TestCluster cluster = new TestCluster(home.resolve("c"), nodes, "--protocol", protocol)) {
             Path newClient = home.resolve("newClient");
@@ -43,6 +44,13 @@ class ClientKeysTest {
             assertThat(value(newClient, "counter add x")).isEqualTo("4");
             assertThat(cluster.json("counter add x").exits(8).error()).containsEntry("error", "WRONG_IDENTITY");
         }
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @CsvSource("pbft, 4")
+    void restartsChangeTheKeysUnderPbftToo(String protocol, int nodes) throws Exception {
+        F17_keysAreAddedAndRevokedByRestartingNodesOneAfterTheOther(protocol, nodes);
     }
 
     /** In each node's file, with a restart of that node; {@code client} is served all the time. */

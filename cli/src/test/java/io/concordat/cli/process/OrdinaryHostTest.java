@@ -23,7 +23,7 @@ class OrdinaryHostTest {
     private static final String PROGRAM = "'" + Shell.PROGRAM + "'";
     /** Without the launcher the JVM stays under the C locale, as on a host that has no other. */
     private static final String JAVA =
-            "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -cp \"$CONCORDAT_CLASSPATH\" io.concordat.cli.Main";
+            "\"$JAVA_HOME/bin/java\" $CONCORDAT_JAVA_OPTIONS -cp \"$CONCORDAT_CLASSPATH\" io.concordat.cli.Main";
 
     private static final String OPTIONS = " --cluster ./c --timeout 60s ";
 
@@ -46,7 +46,7 @@ class OrdinaryHostTest {
                 home.resolve("c/cluster.toml"), "raft.election-timeout = '0.5s'\n", StandardOpenOption.APPEND);
         // Not even root can write the pid file, a home or a temporary file.
         Files.createSymbolicLink(home.resolve("c/node-1/pid"), Path.of("missing/pid"));
-        node = shell.begin("XDG_CACHE_HOME= CONCORDAT_JAVA_OPTIONS='-Duser.home=? -Djava.io.tmpdir=c/cluster.toml"
+        node = shell.begin("XDG_CACHE_HOME= CONCORDAT_JAVA_OPTIONS+=' -Duser.home=? -Djava.io.tmpdir=c/cluster.toml"
                 + " -Duser.language=fa -Duser.country=IR' exec " + PROGRAM + " node c/node-1");
         assertThat(node.inputReader(StandardCharsets.UTF_8).readLine()).startsWith("ready node=1 ");
     }
@@ -101,10 +101,13 @@ class OrdinaryHostTest {
     void theCommandGetsTheEnvironmentOfTheCaller() throws Exception {
         String out = shell.run(
                         "env -i PATH=\"$PATH\" JAVA_HOME=\"$JAVA_HOME\" CONCORDAT_CLASSPATH=\"$CONCORDAT_CLASSPATH\""
+                                + " CONCORDAT_JAVA_OPTIONS=\"$CONCORDAT_JAVA_OPTIONS\""
                                 + " a.b=$'\\303\\274' LC_ALL=C " + PROGRAM + " lock env --ttl 60s" + OPTIONS + "-- env")
                 .exits(0)
                 .out();
-        assertThat(out.lines().filter(line -> !line.matches("(PATH|JAVA_HOME|CONCORDAT_(CLASSPATH|FENCE|RUN))=.*")))
+        assertThat(out.lines()
+                        .filter(line ->
+                                !line.matches("(PATH|JAVA_HOME|CONCORDAT_(CLASSPATH|JAVA_OPTIONS|FENCE|RUN))=.*")))
                 .containsExactlyInAnyOrder("a.b=ü", "LC_ALL=C", "CONCORDAT_LOCK=env");
     }
 

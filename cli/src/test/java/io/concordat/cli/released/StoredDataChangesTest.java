@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +59,7 @@ class StoredDataChangesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2/pbft-stopped", "0.1/raft-stopped"})
+    @ValueSource(strings = "0.1/raft-stopped")
     void aClusterReplacesAMember(String name) throws Exception {
         try (Sample sample = new Sample(name, directory);
                 ConcordatAdmin admin = ConcordatAdmin.connect(directory.resolve(ClientFile.ADMIN))) {
@@ -71,6 +72,13 @@ class StoredDataChangesTest {
             StoredDataTest.assertCounters(node);
             eventually("the added member serves", node::ready);
         }
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest
+    @ValueSource(strings = "0.2/pbft-stopped")
+    void aPbftClusterReplacesAMemberToo(String name) throws Exception {
+        aClusterReplacesAMember(name);
     }
 
     @ParameterizedTest

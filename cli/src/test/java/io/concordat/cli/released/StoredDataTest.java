@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Directories that releases have written open with every value. The README beside the samples lists their content. */
 class StoredDataTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.2/raft-stopped", "0.2/raft-killed", "0.2/pbft-killed", "0.1/pbft-killed"})
+    @ValueSource(strings = {"0.2/raft-killed", "0.2/pbft-killed", "0.1/pbft-killed"})
     void aClusterContinuesWithEveryValue(String name, @TempDir Path directory) throws Exception {
         try (Sample sample = new Sample(name, directory)) {
             if (name.contains("pbft")) {
@@ -38,7 +38,9 @@ class StoredDataTest {
     /** {@link StoredDataChangesTest} reads every value of the first two in each build. */
     @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(strings = {"0.2/pbft-stopped", "0.1/raft-stopped", "0.1/raft-killed", "0.1/pbft-stopped"})
+    @ValueSource(
+            strings = {"0.2/pbft-stopped", "0.1/raft-stopped", "0.2/raft-stopped", "0.1/raft-killed", "0.1/pbft-stopped"
+            })
     void theOtherClustersContinueToo(String name, @TempDir Path directory) throws Exception {
         aClusterContinuesWithEveryValue(name, directory);
     }
