@@ -110,7 +110,8 @@ trap 'exit 130' INT TERM
 new_cluster() {
   local dir="$WORK/$1"
   shift
-  "$CONCORDAT" init "$dir" --protocol "${PROTOCOL:-raft}" --base-port "$(free_base_port)" "$@" > /dev/null || return 1
+  "$CONCORDAT" init "$dir" --protocol "${PROTOCOL:-raft}" --base-port "$(free_base_port)" \
+    ${LOG_STORE:+--set "log.store=$LOG_STORE"} "$@" > /dev/null || return 1
   CLUSTERS+=("$dir")
   "$CONCORDAT" cluster up "$dir" > /dev/null
 }

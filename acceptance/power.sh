@@ -29,7 +29,8 @@ own_disk() {
 cluster_on_disks() {
   local dir="$WORK/$1" node
   shift
-  "$CONCORDAT" init "$dir" --protocol raft --nodes 3 --base-port "$(free_base_port)" "$@" > /dev/null || return 1
+  "$CONCORDAT" init "$dir" --protocol raft --nodes 3 --base-port "$(free_base_port)" \
+    ${LOG_STORE:+--set "log.store=$LOG_STORE"} "$@" > /dev/null || return 1
   CLUSTERS+=("$dir")
   for node in 1 2 3; do own_disk "$dir" "$node" || return 1; done
   "$CONCORDAT" cluster up "$dir" > /dev/null

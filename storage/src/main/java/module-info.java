@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // the modules after "to" are built later
 module io.concordat.storage {
     requires io.concordat.engine;
+    requires jdk.unsupported; // direct I/O
     requires org.slf4j;
     requires rocksdbjni;
 

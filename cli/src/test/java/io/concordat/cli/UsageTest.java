@@ -94,6 +94,7 @@ class UsageTest {
                 Arguments.of("init HOME/c --set raft.election-timeout", "KEY=VALUE"),
                 Arguments.of("init HOME/c --set jvm.heap=1MiB", "64MiB"),
                 Arguments.of("init HOME/c --set log.sync=perhaps", "true or false"),
+                Arguments.of("init HOME/c --set log.store=files", "rocksdb or segments"),
                 Arguments.of("init HOME/c --set services=countr", "counter"),
                 Arguments.of("init HOME/c --set raft.heartbeat-interval=400ms", "half of raft.election-timeout"),
                 Arguments.of("node HOME/node-1", "init"),

@@ -22,6 +22,7 @@ import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -128,8 +129,10 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void theNewestConfigurationAndGroupsThatWereAddedSurvive() throws Exception {
+    void theNewestConfigurationAndGroupsThatWereAddedSurviveAlsoInSegments() throws Exception {
         TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1);
+        Files.writeString(
+                cluster.home(1).resolve("node.toml"), "log.store = \"segments\"\n", StandardOpenOption.APPEND);
         Configuration last;
         try (cluster;
                 ConcordatAdmin admin = cluster.startAll().admin()) {
@@ -140,6 +143,7 @@ class ClusterRecoveryTest {
             last = admin.set("limits.name-bytes", "100");
             cluster.add(1);
         }
+        assertThat(cluster.home(1).resolve("data/log/segments/MANIFEST")).exists();
         long floor = recovery(cluster.home(1)).run().floor();
         try (cluster;
                 ConcordatAdmin admin = cluster.startAll().admin()) {

@@ -1,7 +1,9 @@
 package io.concordat.files;
 
 import io.concordat.config.Settings.Units;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * One key: the file it is in, what it means, what it may be.
@@ -10,6 +12,11 @@ import java.util.Locale;
  * @param most highest value
  */
 public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, long least, long most, String doc) {
+    static final String LOG_STORE = "log.store";
+
+    /** The texts that may only have some values. */
+    private static final Map<String, List<String>> CHOICES = Map.of(LOG_STORE, List.of("rocksdb", "segments"));
+
     /** The file a key is in. */
     public enum Scope {
         /** Agreed by all nodes: a difference is refused when they meet. */
@@ -78,6 +85,10 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
 
     /** Throws {@link ConfigRefused}, naming key, value and what was expected. */
     public void check(String value) {
+        List<String> choices = CHOICES.get(name);
+        if (choices != null && !choices.contains(value)) {
+            throw ConfigRefused.usage(name + " = '" + value + "' cannot be used", String.join(" or ", choices));
+        }
         try {
             boolean usable =
                     switch (kind) {

@@ -40,6 +40,9 @@ public final class ConfigKeys {
             ConfigKey.of(NODE, FLAG, "log.sync", "true")
                     .means("Whether the node syncs each write to disk before it acknowledges the write. With"
                             + " false, a power cut can lose acknowledged data."),
+            ConfigKey.of(NODE, TEXT, ConfigKey.LOG_STORE, "rocksdb")
+                    .means("What holds the log: rocksdb, or segments (preallocated files with direct I/O, which"
+                            + " release 0.3 cannot open). After a change, the next start copies the log."),
             ConfigKey.of(NODE, BYTES, "disk.reserve", "256MiB", "0 to 64GiB")
                     .means("The free disk space below which the node accepts no writes. A restart may need as"
                             + " much free space as the write-ahead log occupies."),
@@ -326,10 +329,10 @@ public final class ConfigKeys {
     public static void checkAlone(SortedMap<String, String> values) {
         values.forEach((name, value) -> {
             named(name).check(value);
-            if (!name.matches("(changes|client|limits|raft|snapshot)\\..*")) {
+            if (!name.matches("(changes|client|limits|raft|snapshot)\\..*|log\\.store")) {
                 throw ConfigRefused.usage(
                         name + " has no effect in a group of one",
-                        "a key of changes, client, limits, raft or snapshot");
+                        "a key of changes, client, limits, raft or snapshot, or log.store");
             }
         });
     }

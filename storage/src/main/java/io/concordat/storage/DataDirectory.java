@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A node's data directory, held by this process: {@code IDENTITY} (whose), {@code LOCK} (by whom), {@code SEAL}
- * (after a clean stop only), {@code log/} (RocksDB), {@code slots/} (a watermark file per group). Not thread-safe.
+ * (after a clean stop only), {@code log/} (see {@link LogStore}), {@code slots/} (a watermark file per group). Not
+ * thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
@@ -98,7 +99,7 @@ public final class DataDirectory implements AutoCloseable {
     static Identity identity(Path path, Bytes cluster, int node) throws IOException {
         Path file = path.resolve("IDENTITY");
         if (!Files.exists(file)) {
-            if (!isEmpty(path) && !Files.exists(path.resolve("log/CURRENT"))) {
+            if (!isEmpty(path) && !LogStore.holdsLog(path)) {
                 throw new StorageException(ErrorCode.STORAGE_FAILED, path + " holds data but no IDENTITY");
             }
             if (isEmpty(path)) {
@@ -107,7 +108,7 @@ public final class DataDirectory implements AutoCloseable {
                                 + " node, empty the directory again, and copy the data/IDENTITY of init into it",
                         path);
             }
-            Identity lost = new Identity(cluster, node, false);
+            Identity lost = new Identity(cluster, node, false).withSegments(LogStore.of(path) == LogStore.SEGMENTS);
             lost.write(file);
             return lost;
         }
@@ -154,7 +155,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The groups are formatted: from here on, an empty log is a lost one. Synced when it returns. */
     public void formatted() throws IOException {
-        identity = new Identity(identity.cluster(), identity.node(), false, identity.format());
+        identity = new Identity(identity.cluster(), identity.node(), false, identity.format(), identity.segments());
         identity.write(path.resolve("IDENTITY"));
     }
 
@@ -197,9 +198,19 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private void raise(int format) throws IOException {
-        Identity raised = new Identity(identity.cluster(), identity.node(), identity.fresh(), format);
-        raised.write(path.resolve("IDENTITY"));
-        identity = raised;
+        replace(new Identity(identity.cluster(), identity.node(), identity.fresh(), format, identity.segments()));
+    }
+
+    /** While it is true, releases that know only RocksDB refuse the directory. Synced when it returns. */
+    void markSegments(boolean segments) throws IOException {
+        if (segments != identity.segments()) {
+            replace(identity.withSegments(segments));
+        }
+    }
+
+    private void replace(Identity next) throws IOException {
+        next.write(path.resolve("IDENTITY"));
+        identity = next;
     }
 
     public Path path() {
@@ -217,8 +228,10 @@ public final class DataDirectory implements AutoCloseable {
      *
      * @param cluster 16 bytes
      * @param fresh nothing was ever promised here: the groups have yet to be formatted
+     * @param format of the records, whichever store holds them: 1 to 5
+     * @param segments the log may be in segments
      */
-    record Identity(Bytes cluster, int node, boolean fresh, int format) {
+    record Identity(Bytes cluster, int node, boolean fresh, int format, boolean segments) {
         private static final int FORMAT = 2;
 
         /** As format 2, but logs and snapshots may hold entries of format 1. */
@@ -230,18 +243,28 @@ public final class DataDirectory implements AutoCloseable {
         /** Formats 3 and 4 together. */
         private static final int MIGRATED_CHANGING = 5;
 
+        /** With segments, the file names the formats 2 to 5 as 6 to 9. */
+        private static final int SEGMENTS_OFFSET = 4;
+
+        private static final int NEWEST = MIGRATED_CHANGING + SEGMENTS_OFFSET;
+
         private static final Pattern TEXT = Pattern.compile(
                 "concordat-data (\\d{1,9})\ncluster ([0-9a-f]{32})\nnode (\\d{1,10})\nfresh (true|false)\n");
         private static final Pattern HEAD = Pattern.compile("concordat-data (\\d{1,9})\n");
 
         Identity(Bytes cluster, int node, boolean fresh) {
-            this(cluster, node, fresh, FORMAT);
+            this(cluster, node, fresh, FORMAT, false);
+        }
+
+        Identity withSegments(boolean inSegments) {
+            return new Identity(cluster, node, fresh, format, inSegments);
         }
 
         void write(Path file) throws IOException {
+            int stored = segments ? format + SEGMENTS_OFFSET : format;
             DurableFiles.write(
                     file,
-                    "concordat-data " + format + "\ncluster " + cluster.toHex() + "\nnode " + node + "\nfresh " + fresh
+                    "concordat-data " + stored + "\ncluster " + cluster.toHex() + "\nnode " + node + "\nfresh " + fresh
                             + "\n");
         }
 
@@ -252,21 +275,23 @@ public final class DataDirectory implements AutoCloseable {
             }
             Matcher head = HEAD.matcher(text);
             int format = head.lookingAt() ? Integer.parseInt(head.group(1)) : FORMAT;
-            if (format < 1 || format > MIGRATED_CHANGING) {
+            if (format < 1 || format > NEWEST) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,
-                        file + " has data format " + head.group(1) + ", this build reads 1 to " + MIGRATED_CHANGING
+                        file + " has data format " + head.group(1) + ", this build reads 1 to " + NEWEST
                                 + ": continue with the build that wrote it, or make a new cluster");
             }
             Matcher all = TEXT.matcher(text);
             if (!all.matches()) {
                 throw new StorageException(ErrorCode.STORAGE_FAILED, file + " is not an identity file");
             }
+            boolean segments = format > MIGRATED_CHANGING;
             return new Identity(
                     Bytes.fromHex(all.group(2)),
                     Integer.parseUnsignedInt(all.group(3)),
                     all.group(4).equals("true"),
-                    format);
+                    segments ? format - SEGMENTS_OFFSET : format,
+                    segments);
         }
     }
 }

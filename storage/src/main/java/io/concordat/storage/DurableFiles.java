@@ -95,7 +95,7 @@ public final class DurableFiles {
         return bytes.array();
     }
 
-    static void writeFully(FileChannel file, ByteBuffer content, long from) throws IOException {
+    public static void writeFully(FileChannel file, ByteBuffer content, long from) throws IOException {
         long at = from;
         while (content.hasRemaining()) {
             at += file.write(content, at);

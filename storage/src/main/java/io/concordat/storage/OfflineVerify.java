@@ -22,6 +22,8 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.storage.DataDirectory.Identity;
 import io.concordat.storage.internal.legacy.FormatOneSlots;
+import io.concordat.storage.internal.segments.SegmentDamage;
+import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -37,9 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the data directory of a stopped node, or a copy of it, without changing a byte. */
 public final class OfflineVerify {
-    private static final String UNSEALED =
-            "no seal, the node was not stopped cleanly: not covered are RocksDB's options"
-                    + " and identity files, the older watermark slot, and";
+    private static final String UNSEALED = "no seal, the node was not stopped cleanly: not covered are ";
     private static final Pattern IN_TABLE = Pattern.compile("in \\S*?(\\d+\\.sst) offset (\\d+)");
 
     private final Path directory;
@@ -50,6 +50,8 @@ public final class OfflineVerify {
 
     /** The end of a log file that cannot be read: damage if RocksDB refuses it, else what a crash may leave. */
     private @Nullable Mismatch torn;
+
+    private final List<String> tornEnds = new ArrayList<>();
 
     private OfflineVerify(Path directory, AuditTerms terms, Collection<Integer> expected) {
         this.directory = directory;
@@ -78,7 +80,10 @@ public final class OfflineVerify {
     private Verification run() throws IOException {
         boolean sealed = Seal.exists(directory);
         Seal.Mismatch broken = sealed ? Seal.verify(directory) : null;
-        String torn = sealed && broken == null ? "" : checkRocksFiles();
+        boolean segments = LogStore.of(directory) == LogStore.SEGMENTS;
+        if (!segments && (!sealed || broken != null)) {
+            checkRocksFiles();
+        }
         try {
             walk();
         } catch (StorageException e) {
@@ -87,24 +92,34 @@ public final class OfflineVerify {
         if (broken != null) {
             mismatches.add(0, located(broken));
         }
-        return new Verification(sealed, groups, mismatches, sealed ? "" : UNSEALED + " " + torn);
+        String note = UNSEALED + (segments ? "the unused parts of segments" : "RocksDB's options and identity files")
+                + ", the older watermark slot, and "
+                + (tornEnds.isEmpty()
+                        ? "a record torn off at the very end without a trace"
+                        : String.join(", ", tornEnds));
+        return new Verification(sealed, groups, mismatches, sealed ? "" : note);
     }
 
-    /** Checks the files that RocksDB does not check; returns what a crash may have torn off. */
-    private String checkRocksFiles() throws IOException {
-        List<String> ends = new ArrayList<>();
+    /** Checks the files that RocksDB does not check. */
+    private void checkRocksFiles() throws IOException {
         for (Path path : list("log")) {
             if (RocksFileCheck.reads(String.valueOf(path.getFileName()))) {
                 String name = "log/" + path.getFileName();
                 RocksFileCheck check = RocksFileCheck.of(path);
                 check.damaged().forEach(d -> mismatches.add(mismatch(name, d)));
-                check.torn().ifPresent(d -> {
-                    torn = mismatch(name, d);
-                    ends.add(name + " from offset " + d.offset());
-                });
+                check.torn().ifPresent(d -> tornAt(mismatch(name, d)));
             }
         }
-        return ends.isEmpty() ? "a record torn off at the very end without a trace" : String.join(", ", ends);
+    }
+
+    private void tornAt(Mismatch end) {
+        torn = end;
+        tornEnds.add(end.file() + " from offset " + end.offset());
+    }
+
+    private Mismatch mismatch(SegmentDamage damage) {
+        String file = Volume.name(directory, damage.file());
+        return new Mismatch(file, damage.offset(), damage.record(), String.valueOf(damage.getMessage()));
     }
 
     private static Mismatch mismatch(String file, RocksFileCheck.Damage damage) {
@@ -128,13 +143,16 @@ public final class OfflineVerify {
             record = "group " + name + " watermark";
         } else if (file.endsWith(".sst") && Files.exists(directory.resolve(file))) {
             record = RocksFileCheck.damagedInTable(directory.resolve(file), broken.offset());
-        } else if (file.startsWith("log/")) {
+        } else if (file.startsWith("log/") && !file.startsWith("log/segments")) {
             record = "RocksDB's " + name.replaceAll("-\\d+$", "");
         }
         return new Mismatch(file, broken.offset(), record, broken.what());
     }
 
     private Mismatch located(StorageException e) throws IOException {
+        if (e.getCause() instanceof SegmentDamage damage) {
+            return mismatch(damage);
+        }
         String message = String.valueOf(e.getMessage());
         Matcher table = IN_TABLE.matcher(message);
         if (table.find()) {
@@ -149,17 +167,22 @@ public final class OfflineVerify {
             return new Mismatch("log", -1, message.substring(at + 7, end < 0 ? message.length() : end), message);
         }
         return torn == null
-                ? new Mismatch("log", -1, "RocksDB's own files", message)
+                ? new Mismatch(
+                        "log", -1, LogStore.of(directory) == LogStore.SEGMENTS ? "" : "RocksDB's own files", message)
                 : new Mismatch(torn.file(), torn.offset(), torn.record(), message);
     }
 
     private void walk() throws IOException {
         Identity identity = Identity.read(directory.resolve("IDENTITY"));
-        if (identity.fresh() && !Files.exists(directory.resolve("log/CURRENT"))) {
+        if (identity.fresh() && !LogStore.holdsLog(directory)) {
             return;
         }
         try (ReadOnlyDisk disk = ReadOnlyDisk.open(directory)) {
             disk.verifyTables();
+            SegmentDamage end = disk.store() instanceof StoppedSegments segments ? segments.torn() : null;
+            if (end != null) {
+                tornAt(mismatch(end));
+            }
             TreeSet<Integer> numbers = groupNumbers(disk.store());
             numbers.addAll(LogAudit.groups(disk, terms));
             for (int group : numbers) {

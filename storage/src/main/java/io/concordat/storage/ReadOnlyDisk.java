@@ -4,8 +4,8 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.SlotFile;
 import io.concordat.engine.disk.SnapshotFolder;
-import io.concordat.engine.disk.StorageException;
 import io.concordat.storage.internal.legacy.FormatOneSlots;
+import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,10 +16,10 @@ import java.util.List;
 final class ReadOnlyDisk implements Disk {
     private final Path directory;
     private final Path logs;
-    private final RocksStore store;
+    private final KeyValueStore store;
     private final List<SlotFile> opened = new ArrayList<>();
 
-    private ReadOnlyDisk(Path directory, Path logs, RocksStore store) {
+    private ReadOnlyDisk(Path directory, Path logs, KeyValueStore store) {
         this.directory = directory;
         this.logs = logs;
         this.store = store;
@@ -29,15 +29,21 @@ final class ReadOnlyDisk implements Disk {
         // RocksDB writes a log of its own even when it only reads. It gets a temporary directory for that.
         Path logs = Files.createTempDirectory("concordat-reading");
         try {
-            return new ReadOnlyDisk(directory, logs, RocksStore.openReadOnly(directory.resolve("log"), logs));
-        } catch (StorageException e) {
+            KeyValueStore store = LogStore.of(directory) == LogStore.SEGMENTS
+                    ? StoppedSegments.open(LogStore.segments(directory))
+                    : RocksStore.openReadOnly(directory.resolve("log"), logs);
+            return new ReadOnlyDisk(directory, logs, store);
+        } catch (IOException e) {
             DurableFiles.deleteTree(logs);
             throw e;
         }
     }
 
+    /** Segments have no tables, and were checked when they were opened. */
     void verifyTables() throws IOException {
-        store.verifyTables();
+        if (store instanceof RocksStore rocks) {
+            rocks.verifyTables();
+        }
     }
 
     @Override

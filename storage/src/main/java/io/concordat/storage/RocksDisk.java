@@ -7,6 +7,7 @@ import io.concordat.engine.disk.SnapshotFolder;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.FileFolder.FreeSpace;
+import io.concordat.storage.internal.FileLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,12 +17,12 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's disk: RocksDB under the log, a small file of slots per group. Owns its data directory. Thread-safe. */
+/** A node's disk: the log in its {@link LogStore}, a small file of slots per group. Owns its directory. Thread-safe. */
 public final class RocksDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDisk.class);
 
     private final DataDirectory directory;
-    private final RocksStore store;
+    private final FileLog store;
     private final boolean sync;
     private final Map<Integer, FileSlots> slots = new ConcurrentHashMap<>();
     private final Map<Integer, FileFolder> folders = new ConcurrentHashMap<>();
@@ -33,7 +34,7 @@ public final class RocksDisk implements Disk {
     private final FreeSpace space;
     private boolean closed;
 
-    private RocksDisk(DataDirectory directory, RocksStore store, boolean sync, FreeSpace space) {
+    private RocksDisk(DataDirectory directory, FileLog store, boolean sync, FreeSpace space) {
         this.space = space;
         this.directory = directory;
         this.store = store;
@@ -44,7 +45,7 @@ public final class RocksDisk implements Disk {
      * Opens the log in {@code directory}, which belongs to the disk from here on, also when opening fails.
      *
      * @param sync false trades every guarantee about power cuts for speed; say so wherever status is shown
-     * @throws StorageException STORAGE_FAILED when RocksDB finds damage
+     * @throws StorageException STORAGE_FAILED when the store finds damage
      */
     public static RocksDisk open(DataDirectory directory, boolean sync) throws IOException {
         return open(directory, sync, 0);
@@ -52,7 +53,7 @@ public final class RocksDisk implements Disk {
 
     private static RocksDisk open(DataDirectory directory, boolean sync, long reserve) throws IOException {
         try {
-            RocksStore store = RocksStore.open(directory.path().resolve("log"), sync);
+            FileLog store = LogStore.open(directory.path(), sync, reserve);
             return new RocksDisk(directory, store, sync, new FreeSpace(directory.path(), reserve));
         } catch (IOException | RuntimeException | Error e) {
             directory.close();

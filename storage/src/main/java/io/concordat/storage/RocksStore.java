@@ -3,10 +3,10 @@ package io.concordat.storage;
 import io.concordat.api.View.Visitor;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.disk.Completion;
-import io.concordat.engine.disk.KeyValueStore;
 import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.error.ErrorCode;
+import io.concordat.storage.internal.FileLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.rocksdb.WriteOptions;
  * One RocksDB, one column family. Writes complete before they return. The first failed write is the last one: RocksDB
  * may or may not show a failed write after it is opened again, so nothing may build on it.
  */
-final class RocksStore implements KeyValueStore {
+final class RocksStore implements FileLog {
     /** Values of this size and above are stored in files of their own; tables only point to them. */
     static final int BLOB_BYTES = 4 << 10;
 
@@ -238,8 +238,8 @@ final class RocksStore implements KeyValueStore {
         });
     }
 
-    /** Whether every write succeeded so far. */
-    boolean healthy() {
+    @Override
+    public boolean healthy() {
         return failure == null;
     }
 

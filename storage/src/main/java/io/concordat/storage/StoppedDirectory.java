@@ -29,7 +29,7 @@ public final class StoppedDirectory implements Closeable {
      * @throws StorageException if it is empty, is not that of this node, or differs from its seal
      */
     public Disk read(Bytes cluster, int node) throws IOException {
-        if (Files.notExists(path.resolve("log/CURRENT"))) {
+        if (!LogStore.holdsLog(path)) {
             throw new StorageException(ErrorCode.USAGE, path + " holds no log");
         }
         if (Files.exists(path.resolve("IDENTITY"))) {

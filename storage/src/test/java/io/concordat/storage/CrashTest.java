@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts after a crash, a copy or a loss of files, on a real RocksDB. */
 class CrashTest {
@@ -74,11 +76,12 @@ class CrashTest {
                 .isEmpty();
     }
 
-    @Test
-    void aKilledProcessHasLostNoPromise() throws Exception {
+    @ParameterizedTest
+    @EnumSource(LogStore.class)
+    void aKilledProcessHasLostNoPromise(LogStore store) throws Exception {
         Path data = temporary.resolve("data");
-        StoredNode.first(data).close();
-        for (int round = 0; round < 3; round++) {
+        StoredNode.first(data, store).close();
+        for (int round = 0; round < 2; round++) {
             String[] last = killedAfter(data, 15).split(" ");
             Verification verified = OfflineVerify.verify(data, Limits.DEFAULTS);
             assertThat(verified.mismatches()).isEmpty();

@@ -41,6 +41,9 @@ final class StoredNode implements AutoCloseable {
             1, List.of(new Member(1, Bytes.wrap(new byte[32])), new Member(2, Bytes.wrap(new byte[32]))), List.of());
     static final GroupContext CONTEXT = new GroupContext(CLUSTER, 0, 1);
 
+    /** Small, so that a few entries fill several segments. */
+    static final int SEGMENT_BYTES = 16 << 10;
+
     final RocksDisk disk;
     final OpenedLog opened;
     final DrivenLoop loop = new DrivenLoop();
@@ -50,8 +53,7 @@ final class StoredNode implements AutoCloseable {
     private long written;
     private boolean closed;
 
-    private StoredNode(Path data) throws IOException {
-        DataDirectory directory = DataDirectory.open(data, CLUSTER, 1);
+    private StoredNode(DataDirectory directory) throws IOException {
         disk = RocksDisk.open(directory, true, 0, fresh -> RecordLog.format(fresh, CONTEXT, GENESIS, 1));
         try {
             opened = RecordLog.open(new LogSetup(disk, CONTEXT, GENESIS, 1, Limits.DEFAULTS));
@@ -65,11 +67,32 @@ final class StoredNode implements AutoCloseable {
 
     static StoredNode first(Path data) throws IOException {
         DataDirectory.create(data, CLUSTER, 1);
-        return new StoredNode(data);
+        return next(data);
     }
 
+    static StoredNode first(Path data, LogStore store) throws IOException {
+        DataDirectory.create(data, CLUSTER, 1);
+        return next(data, store);
+    }
+
+    /** With the store that the directory has. */
     static StoredNode next(Path data) throws IOException {
-        return new StoredNode(data);
+        return new StoredNode(DataDirectory.open(data, CLUSTER, 1));
+    }
+
+    static StoredNode next(Path data, LogStore store) throws IOException {
+        return new StoredNode(directoryWith(data, store));
+    }
+
+    static DataDirectory directoryWith(Path data, LogStore store) throws IOException {
+        DataDirectory directory = DataDirectory.open(data, CLUSTER, 1);
+        try {
+            new StoreChange(directory, SEGMENT_BYTES, () -> {}).run(store);
+            return directory;
+        } catch (IOException e) {
+            directory.close();
+            throw e;
+        }
     }
 
     StoredNode append(int count) {

@@ -31,7 +31,9 @@ import io.concordat.node.internal.legacy.OriginFile;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.runtime.internal.SideBySide;
 import io.concordat.storage.DataDirectory;
+import io.concordat.storage.LogStore;
 import io.concordat.storage.RocksDisk;
+import io.concordat.storage.StoreChange;
 import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -109,6 +111,7 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
     public RocksDisk openDisk(DataDirectory data) throws IOException {
         ClusterFile first = epochs.first();
         OriginFile origin = new OriginFile(home, first);
+        StoreChange.to(LogStore.named(ConfigKeys.text(own.settings(), "log.store")), data);
         RocksDisk opened = RocksDisk.open(data, own.sync(), own.reserveBytes(), disk -> {
             origin.reconcile(data, disk);
             Membership genesis = first.genesis();

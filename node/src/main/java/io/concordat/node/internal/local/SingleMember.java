@@ -23,7 +23,9 @@ import io.concordat.node.internal.legacy.ReleasedSingleMember;
 import io.concordat.node.internal.process.NodeShutdown;
 import io.concordat.storage.DataDirectory;
 import io.concordat.storage.DurableFiles;
+import io.concordat.storage.LogStore;
 import io.concordat.storage.RocksDisk;
+import io.concordat.storage.StoreChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,6 +132,7 @@ public final class SingleMember {
                 known = EpochsFile.read(home.resolve(NodeFile.DATA), local.first());
             }
             data = DataDirectory.open(home.resolve(NodeFile.DATA), cluster.id(), SingleMemberFile.MEMBER);
+            StoreChange.to(LogStore.named(ConfigKeys.text(settings, "log.store")), data);
             disk = RocksDisk.open(data, true, 0, fresh -> cluster.format(fresh, SingleMemberFile.MEMBER));
         }
         try {

@@ -1,0 +1,185 @@
+package io.concordat.storage.internal.segments;
+
+import static io.concordat.storage.internal.segments.DrivenStore.key;
+import static io.concordat.storage.internal.segments.DrivenStore.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.engine.disk.Completion;
+import io.concordat.engine.disk.KeyValueStore.Change;
+import io.concordat.storage.Volume;
+import io.concordat.storage.internal.segments.SegmentLog.Copy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Space is given back, and nothing else. Sixteen entries fill a segment. */
+class SegmentCleaningTest {
+    @TempDir
+    private Path temporary;
+
+    private DrivenStore driven;
+
+    @BeforeEach
+    void open() throws IOException {
+        driven = new DrivenStore(temporary.resolve("segments"));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        driven.close();
+    }
+
+    private int files() throws IOException {
+        return Volume.list(driven.folder).size() - 1;
+    }
+
+    @Test
+    void aBusyLogReusesItsFilesAndAQuietOneDeletesThem() throws IOException {
+        driven.append(0, 1, 82);
+        driven.drop(0, 82);
+        driven.runBackground();
+        assertThat(files()).isEqualTo(6);
+        driven.append(0, 83, 146);
+        driven.drop(0, 146);
+        driven.passTime();
+        assertThat(files()).isEqualTo(6);
+        assertThat(driven.passTime()).isTrue();
+        assertThat(files()).isEqualTo(1);
+        assertThat(driven.passTime()).as("an idle store has no timer").isFalse();
+        driven.restart();
+        assertThat(driven.content()).containsOnlyKeys(key(0, 146));
+    }
+
+    @Test
+    void S42_anIdleGroupDoesNotKeepTheGarbageOfABusyOne() throws IOException {
+        driven.append(1, 1, 32);
+        SortedMap<Bytes, Bytes> idle = driven.content();
+        driven.append(0, 1, 17);
+        driven.drop(0, 18);
+        driven.runBackground();
+        assertThat(SegmentManifest.read(driven.folder).firstSegment())
+                .as("little garbage is not worth a copy")
+                .isEqualTo(1);
+        driven.append(0, 18, 100);
+        driven.drop(0, 101);
+        driven.runBackground();
+        driven.passTime();
+        assertThat(files()).isLessThanOrEqualTo(4);
+        driven.restart();
+        assertThat(driven.content()).isEqualTo(idle);
+    }
+
+    @Test
+    void S34_noFileGoesBeforeTheManifestNamesTheNewBeginning() throws IOException {
+        driven.append(0, 1, 40);
+        driven.drop(0, 40);
+        Path obstacle = Files.createDirectory(driven.folder.resolve(SegmentManifest.NAME + ".part"));
+        driven.runBackground();
+        Files.delete(obstacle);
+        driven.restart();
+        assertThat(driven.content()).containsOnlyKeys(key(0, 40));
+    }
+
+    @Test
+    void aStartDeletesWhatTheManifestHasGivenUp() throws IOException {
+        driven.append(0, 1, 36);
+        driven.drop(0, 36);
+        new SegmentManifest(DrivenStore.SEGMENT_BYTES, 3, 33, 37).write(driven.folder);
+        driven.restart();
+        assertThat(files()).isEqualTo(1);
+        assertThat(driven.content()).containsOnlyKeys(key(0, 36));
+    }
+
+    @Test
+    void sparesNeverTakeTheReserve() throws IOException {
+        driven.reserve = Long.MAX_VALUE / 2;
+        driven.restart();
+        driven.append(0, 1, 45);
+        driven.drop(0, 45);
+        driven.runBackground();
+        assertThat(files()).isEqualTo(1);
+        driven.append(0, 46, 50);
+        assertThat(driven.content()).hasSize(6);
+    }
+
+    @Test
+    void S35_aCopyDoesNotBringBackWhatWasChangedMeanwhile() throws IOException {
+        Path folder = Files.createDirectory(temporary.resolve("parts"));
+        try (SegmentRecords records = new SegmentRecords(new RecordIndex(), List.of());
+                SegmentLog log = new SegmentLog(
+                        records, new SegmentFolder(folder, List.of(), 1), WriteMode.cached(false), 1 << 20)) {
+            List<Operation> old = List.of(Operation.of(put(0, 1, 1, 'a')), Operation.of(put(0, 2, 1, 'a')));
+            log.append(old);
+            List<Copy> copies = old.stream()
+                    .map(put -> new Copy(put, Objects.requireNonNull(records.index.get(put.key()))))
+                    .toList();
+            log.append(List.of(Operation.of(put(0, 1, 1, 'b')), Operation.of(new Change.Delete(key(0, 2)))));
+            log.appendCopies(copies);
+            assertThat(records.get(Key.of(key(0, 1)))).isEqualTo(Bytes.utf8("b"));
+            assertThat(records.get(Key.of(key(0, 2)))).isNull();
+        }
+    }
+
+    /** A reader of old entries would otherwise take a compaction or a new leader's entries for a broken chain. */
+    @Test
+    void S43_aScanSeesTheLogAsItWasEvenIfItsSegmentsAreFreedMeanwhile() throws Exception {
+        driven.append(0, 1, 40);
+        SortedMap<Bytes, Bytes> before = driven.content();
+        SortedMap<Bytes, Bytes> seen = new TreeMap<>();
+        Thread cleaner = new Thread(driven::runBackground);
+        driven.store.scan(key(0, 0), key(0, 99), (key, value) -> {
+            if (seen.isEmpty()) {
+                driven.drop(0, 41);
+                driven.write(put(0, 30, 5, 0));
+                cleaner.start();
+                while (cleaner.isAlive() && cleaner.getState() != Thread.State.WAITING) {
+                    Thread.onSpinWait();
+                }
+            }
+            return seen.put(key, value) == null;
+        });
+        cleaner.join();
+        assertThat(seen).isEqualTo(before);
+        assertThat(SegmentManifest.read(driven.folder).firstSegment()).isEqualTo(3);
+    }
+
+    @Test
+    void aDamagedRecordThatCannotBeCopiedEndsTheWriting() throws IOException {
+        driven.append(0, 1, 40);
+        driven.write(new Change.DeleteRange(key(0, 2), key(0, 40)));
+        Files.write(driven.segments().get(0).path, new byte[DrivenStore.SEGMENT_BYTES]);
+        driven.runBackground();
+        assertThatThrownBy(() -> driven.append(0, 41, 41)).hasMessageContaining("BATCH 1: checksum mismatch");
+    }
+
+    /** With the real thread and the real mode of this file system, and a value larger than the write buffer. */
+    @Test
+    void anInterruptedThreadCanWriteAndRead() throws Exception {
+        driven.store.close();
+        driven.store = SegmentStore.open(driven.folder, true, 0);
+        Change.Put large = (Change.Put) put(0, 1, 2_500_001, 9);
+        Thread.currentThread().interrupt();
+        driven.store.write(List.of(large), Completion.of(reason -> {}));
+        Bytes read = driven.store.get(large.key());
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(large.value().equals(read)).isTrue();
+        driven.append(0, 2, 2);
+        driven.drop(0, 2);
+        CountDownLatch settled = new CountDownLatch(1);
+        driven.store.reclaim(settled::countDown);
+        assertThat(settled.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(SegmentManifest.read(driven.folder).firstSegment()).isEqualTo(2);
+    }
+}
