@@ -195,10 +195,10 @@ public final class DivergenceWatch {
         if (round >= nextError) {
             nextError = round + QUIET_ROUNDS;
             LOG.error(
-                    "group {}: REPLICAS HAVE DIVERGED: {}. Clients may get different answers, and this member is not"
-                            + " ready. The state machine is not deterministic (wall clock, random numbers, hash order,"
-                            + " locale), or members run different code. Correct that, then see \"Differing states\" in"
-                            + " docs/use/embed.md.",
+                    "group {}: REPLICAS HAVE DIVERGED: {}. Clients may get different answers, and this"
+                            + " member is not ready. The state machine is not deterministic (wall clock, random"
+                            + " numbers, hash order, locale), or members run different code. Correct that, then see"
+                            + " \"Differing states\" in docs/use/machine-failures.md.",
                     group,
                     difference);
         }

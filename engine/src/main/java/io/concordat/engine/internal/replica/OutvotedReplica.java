@@ -78,7 +78,8 @@ final class OutvotedReplica {
                             + " at index {}. This member answers no client and does not lead until it has replaced"
                             + " its state with that of the quorum. Find the cause: a state machine that is not"
                             + " deterministic (wall clock, random numbers, hash order, locale), different code on"
-                            + " this node, or damaged data. See \"Differing states\" in docs/use/embed.md.",
+                            + " this node, or damaged data. See \"Differing states\" in"
+                            + " docs/use/machine-failures.md.",
                     context.group().name(),
                     found.index());
             withdraw();
