@@ -205,7 +205,7 @@ public record Receipt(
             for (SignedReply reply : receipt.replies()) {
                 Bytes key = proofContext.key(reply.node());
                 if (key == null) {
-                    return "replies: node " + reply.node() + " is no member";
+                    return "replies: node " + reply.node() + " is not a member";
                 }
                 if (!signers.add(reply.node())) {
                     return "replies: node " + reply.node() + " is counted twice";

@@ -585,7 +585,7 @@ final class Agreement {
             return "it is not sent by its signer";
         }
         if (!quorums.contains(vote.signer())) {
-            return "its signer is no member";
+            return "its signer is not a member";
         }
         if (vote.phase() == Phase.PREPARE && vote.signer() == quorums.primary(vote.view())) {
             return "a primary does not prepare its own proposal";

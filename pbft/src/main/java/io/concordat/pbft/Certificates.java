@@ -339,7 +339,7 @@ public final class Certificates {
                 return statement + " proves nothing about slot " + index + " in view " + view;
             }
             if (!quorums.contains(statement.signer())) {
-                return statement.signer() + " is no member";
+                return statement.signer() + " is not a member";
             }
             if (!signers.add(statement.signer())) {
                 return statement.signer() + " is counted twice";

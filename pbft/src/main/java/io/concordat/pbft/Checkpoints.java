@@ -226,7 +226,7 @@ final class Checkpoints {
             return "it is not sent by its signer";
         }
         if (!quorums.contains(statement.signer())) {
-            return "its signer is no member";
+            return "its signer is not a member";
         }
         return statement.index() % config.checkpointEvery() == 0
                 ? null

@@ -27,7 +27,7 @@ final class ComplaintTally {
             return "it has " + signers.size() + " complaints, and a proof has " + quorums.oneCorrect();
         }
         if (!quorums.members().containsAll(signers)) {
-            return "a signer is no member";
+            return "a signer is not a member";
         }
         return signers.stream().distinct().sorted().toList().equals(signers)
                 ? null

@@ -114,7 +114,7 @@ final class PbftProofs implements ProofRules {
                 return "its two statements do not contradict each other";
             }
             if (proofContext.key(evidence.signer()) == null) {
-                return "node " + evidence.signer() + " is no member";
+                return "node " + evidence.signer() + " is not a member";
             }
             checks(proofContext).check(one);
             checks(proofContext).check(other);

@@ -47,7 +47,7 @@ final class ViewChangeRules {
             return "not a VIEW-CHANGE";
         }
         if (!quorums.contains(statement.signer())) {
-            return "its signer is no member";
+            return "its signer is not a member";
         }
         CheckpointCertificate stable = message.stable();
         if (stable == null && statement.index() != config.firstIndex()) {

@@ -152,7 +152,7 @@ class PbftProofsTest {
                         entry,
                         certificate(new CommitCertificate(
                                 List.of(three.get(0), three.get(1), signed(Phase.COMMIT, 0, 6, digest, 9))))))
-                .contains("no member");
+                .contains("not a member");
     }
 
     private static RecordOp.Put certificate(CommitCertificate certificate) {
@@ -278,7 +278,7 @@ class PbftProofsTest {
         Statement forged = new Statement(Phase.COMMIT, 3, 7, B, 2, one.signature());
         assertThat(validate(one, forged)).contains("signature");
         assertThat(validate(signed(Phase.COMMIT, 3, 7, A, 9), signed(Phase.COMMIT, 3, 7, B, 9)))
-                .contains("no member");
+                .contains("not a member");
         assertThat(validate(one, signed(Phase.COMMIT, 3, 7, B, 2))).isNull();
         assertThat(PROOFS.validate(PROOF_CONTEXT, new Evidence(2, "SHRUG", 3, 7, half(one), half(forged))))
                 .contains("SHRUG");

@@ -92,8 +92,9 @@ class NemesesTest {
         Files.writeString(processes.log(1), "node 2 sent another proposal\n");
         ByzantineFault.Rejections rejections = new ByzantineFault.Rejections(processes, 2);
         assertThat(rejections.count()).isZero();
-        String lines = "node 2 signed two things\na message of node 2 was dropped (1 such): late\nnode 3 sent another\n"
-                + "node 2 is cut off after too many bad signatures, the last: of node 21\nnode 2 leads\n";
+        String lines =
+                "node 2 signed two things\na message of node 2 was dropped (1 so far): late\nnode 3 sent another\n"
+                        + "node 2 is cut off after too many bad signatures, the last: of node 21\nnode 2 leads\n";
         Files.writeString(processes.log(1), lines, StandardOpenOption.APPEND);
         Files.writeString(processes.log(2), lines);
         assertThat(rejections.count()).isEqualTo(3);

@@ -110,7 +110,8 @@ public final class Admission {
         boolean counted = frame.kind() == Frame.Kind.BUNDLE || frame.kind() == Frame.Kind.QUERY;
         int rest = frame.header().length() + (counted ? 0 : frame.payloadLength());
         if (rest > HEADER_BYTES) {
-            throw new MalformedException(rest + " bytes beside a bundle or query, the limit is " + HEADER_BYTES);
+            throw new MalformedException(
+                    rest + " bytes in addition to a bundle or query, the limit is " + HEADER_BYTES);
         }
     }
 
@@ -199,11 +200,13 @@ public final class Admission {
             return new ClientFrames.Refusal(ErrorCode.WRONG_CLUSTER, "signed for another cluster or group");
         }
         if (!bundle.clientKey().equals(client.clientKey())) {
-            return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "another key than this connection's");
+            return new ClientFrames.Refusal(
+                    ErrorCode.WRONG_IDENTITY, "the bundle is signed with a different key than this connection uses");
         }
         boolean allowed = bundle.kind() != Bundle.Kind.END || client.admin() || keys.isInvitedTo(bundle);
         if (!allowed || (provesKeys() && !keys.maySend(bundle))) {
-            return new ClientFrames.Refusal(ErrorCode.WRONG_IDENTITY, "the key is not enrolled for this");
+            return new ClientFrames.Refusal(
+                    ErrorCode.WRONG_IDENTITY, "the key is not enrolled for this kind of request");
         }
         if (bundle.payload().length() > limits.bundleBytes() || bundle.count() > limits.bundleCommands()) {
             return new ClientFrames.Refusal(
@@ -268,12 +271,12 @@ public final class Admission {
         Bytes query = frame.joinedPayload();
         Connection connection = connections.computeIfAbsent(client, this::open);
         if (!connection.share.reads.take(1)) {
-            refuse(client, header, backpressure.busy("too many reads wait"));
+            refuse(client, header, backpressure.busy("too many reads are waiting"));
             return;
         }
         if (!connection.share.pending.take(query.length())) {
             connection.share.reads.giveBack(1);
-            refuse(client, header, backpressure.busy("too much is pending"));
+            refuse(client, header, backpressure.busy("too many bytes of requests are pending"));
             return;
         }
         long deadline = deadline(header.getTimeoutMillis());

@@ -216,7 +216,11 @@ public final class PeerTraffic implements PeerOutput {
                 LOG.warn("node {} sent a message with a wrong signature: {}", node, e.getMessage());
             }
             if (guard(node).bad(this.node.now())) {
-                LOG.warn("node {} is cut off after too many bad signatures, the last: {}", node, e.getMessage());
+                LOG.warn(
+                        "node {} is cut off after too many bad signatures: its messages are ignored for a"
+                                + " while. The last error was: {}",
+                        node,
+                        e.getMessage());
             }
         } finally {
             if (!handedOver) {
@@ -239,7 +243,8 @@ public final class PeerTraffic implements PeerOutput {
         long count = byzantineReports.merge(effect.member(), 1L, Long::sum);
         if (Long.bitCount(count) == 1) {
             LOG.error(
-                    "node {} {}; its message is dropped ({} such). No correct member does this: inspect that node",
+                    "node {} {}; its message is dropped ({} so far). No correct member does this: inspect"
+                            + " that node",
                     effect.member(),
                     effect.reason(),
                     count);
@@ -250,7 +255,7 @@ public final class PeerTraffic implements PeerOutput {
     public void dropped(Effect.Dropped effect) {
         long count = drops.merge(effect.member(), 1L, Long::sum);
         if (Long.bitCount(count) == 1) {
-            LOG.info("a message of node {} was dropped ({} such): {}", effect.member(), count, effect.why());
+            LOG.info("a message of node {} was dropped ({} so far): {}", effect.member(), count, effect.why());
         }
     }
 
