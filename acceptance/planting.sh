@@ -87,7 +87,7 @@ plant() {
 named_test_jobs() {
   local bug module classes
   for bug in "$@"; do
-    # A run that was interrupted keeps its verdicts.
+    # The simulator may have found it already.
     [ -f "$SCRATCH/plant/$bug/failure" ] || [ -f "$STATE/$bug" ] && continue
     for module in $(named_tests "$bug" | cut -d' ' -f1 | sort -u); do
       classes=$(named_tests "$bug" | sed -n "s/^$module //p" | paste -sd' ')
