@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Every known bug that makes sense here (acceptance/mutants) of Raft (R01 to R79), storage (S01 to S12) and what both
-# protocols share (X01 to X11), planted one at a time: at least 95 % are caught, by tests or within 1,000 seeds of the
+# Every known bug that makes sense here (acceptance/mutants) of Raft (R01 to R98), storage (S01 to S12) and what both
+# protocols share (X01 to X12), planted one at a time: at least 95 % are caught, by tests or within 1,000 seeds of the
 # simulator; a harmless change survives both. Says who caught each, and names survivors with the reason their file gives.
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/acceptance/planting.sh"

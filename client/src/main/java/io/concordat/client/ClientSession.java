@@ -349,28 +349,31 @@ public final class ClientSession {
             if (next == null) {
                 break;
             }
-            Bundle bundle = Bundle.commands(
-                    context.identity(id()),
-                    next.first(),
-                    next.commands(),
-                    window.acknowledged(),
-                    events.acknowledged(),
-                    context::sign);
+            Bundle bundle = next.unanswered() != null ? next.unanswered() : sign(next);
             int bytes = bundle.encoded().length();
             bytesInFlight += bytes;
             long giveUpAt = giveUpAt() + patience();
-            inFlight.add(new SentBundle(
-                    leader, next.first(), next.commands().size(), bytes, context.now(), giveUpAt, false));
+            inFlight.add(new SentBundle(leader, bundle, context.now(), giveUpAt, false));
             flow.sent(bytes);
             pipeline.sent(context.now());
-            control.acknowledged();
             leader.sendCommands(frame(bundle, Math.min(next.deadline(), giveUpAt)), id(), next.first());
         }
     }
 
+    private Bundle sign(CommandWindow.Sending next) {
+        control.acknowledged();
+        return Bundle.commands(
+                context.identity(id()),
+                next.first(),
+                next.commands(),
+                window.acknowledged(),
+                events.acknowledged(),
+                context::sign);
+    }
+
     /**
-     * Under PBFT all members hold a late bundle, and replace a primary that does not order it. One that is sent again
-     * is mostly ordered twice, so large ones get more time.
+     * Under PBFT all members hold a late bundle, and replace a primary that does not order it. A copy would only fill
+     * the links, so large bundles get more time.
      */
     private long patience() {
         long longest = context.setup.replies().everyMember()
@@ -461,6 +464,9 @@ public final class ClientSession {
                 if (results.failure().nothingHappened()
                         || (once && results.failure().isFinal())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
+                }
+                if (results.failure().isBusy()) {
+                    window.signAnew(sent.first());
                 }
                 failed(from, results.failure(), code);
                 if (code == ErrorCode.GAP && sent.first() <= window.acknowledged() + 1) {
@@ -606,6 +612,7 @@ public final class ClientSession {
                 if (sent.begun()) {
                     continue;
                 }
+                window.timedOut(sent.bundle());
                 router.finder.unreachable(sent.connection().node(), now);
                 backoff.unanswered();
             }

@@ -1,6 +1,7 @@
 package io.concordat.client;
 
 import io.concordat.api.Outcome;
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
@@ -9,6 +10,8 @@ import io.concordat.runtime.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,6 +32,9 @@ final class CommandWindow {
     private Limits limits;
     private final AtomicLong held;
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
+    /** Bundles that have timed out, by their first number. */
+    private final NavigableMap<Long, Bundle> unanswered = new TreeMap<>();
+
     private @Nullable PendingCommand[] ring = new PendingCommand[64];
     private long base = 1;
     private long next = 1;
@@ -40,8 +46,9 @@ final class CommandWindow {
      *
      * @param deadline when the last caller stops waiting. Never, if one has: the command may have been executed, and
      *     the following numbers need its result
+     * @param unanswered the bundle to repeat; null if a new one must be signed
      */
-    record Sending(long first, List<Bytes> commands, long deadline) {}
+    record Sending(long first, List<Bytes> commands, long deadline, @Nullable Bundle unanswered) {}
 
     /** {@code held} counts the bytes of all commands that are stored here. */
     CommandWindow(Limits limits, AtomicLong held) {
@@ -124,7 +131,10 @@ final class CommandWindow {
         int size = 0;
         long deadline = Long.MIN_VALUE;
         List<Bytes> commands = new ArrayList<>();
-        while (commands.size() < limits.bundleCommands()) {
+        Bundle again = unanswered.get(first);
+        Long following = unanswered.higherKey(first);
+        long end = again != null ? first + again.count() : following != null ? following : Long.MAX_VALUE;
+        while (commands.size() < limits.bundleCommands() && sendAt < end) {
             PendingCommand command = sendAt < next ? at(sendAt) : firstQueued();
             if (command == null || size + 4 + command.bytes.length() > limits.bundleBytes()) {
                 break;
@@ -139,7 +149,23 @@ final class CommandWindow {
             size += 4 + command.bytes.length();
             commands.add(command.bytes);
         }
-        return commands.isEmpty() ? null : new Sending(first, commands, deadline);
+        boolean same = again != null && again.count() == commands.size();
+        return commands.isEmpty() ? null : new Sending(first, commands, deadline, same ? again : null);
+    }
+
+    /**
+     * The answer to {@code bundle} is overdue, so it will be repeated unchanged. A slow member probably still holds it
+     * and recognizes the copy. It would order a bundle with more commands or newer acknowledgements as well.
+     */
+    void timedOut(Bundle bundle) {
+        if (bundle.firstNumber() >= base) {
+            unanswered.put(bundle.firstNumber(), bundle);
+        }
+    }
+
+    /** The group was too busy for the bundle that begins with {@code first}. It may need newer acknowledgements. */
+    void signAnew(long first) {
+        unanswered.remove(first);
     }
 
     /** Stores results. Returns the commands whose callers must be notified. Repeated results have no effect. */
@@ -163,6 +189,9 @@ final class CommandWindow {
             base++;
         }
         sendAt = Math.max(sendAt, base);
+        while (!unanswered.isEmpty() && unanswered.firstKey() < base) {
+            unanswered.pollFirstEntry();
+        }
         return decided;
     }
 
@@ -181,6 +210,8 @@ final class CommandWindow {
             queue.addFirst(at(next));
             ring[slot(next)] = null;
         }
+        // These numbers may get other commands.
+        unanswered.values().removeIf(bundle -> bundle.lastNumber() >= next);
         sendAt = base;
     }
 
@@ -220,6 +251,7 @@ final class CommandWindow {
             ring[slot(base)] = null;
         }
         sendAt = base;
+        unanswered.clear();
         for (PendingCommand command = queue.pollFirst(); command != null; command = queue.pollFirst()) {
             command.decide(refused, decided);
             release(command);

@@ -1,18 +1,31 @@
 package io.concordat.client;
 
+import io.concordat.batch.Bundle;
+
 /**
  * A bundle that was sent over one connection. From {@code giveUpAt} on, its answer is not awaited any longer.
  *
- * @param bytes its part of the bytes in flight
  * @param begun whether some of its results have arrived
  */
-record SentBundle(
-        GroupConnection connection, long first, int count, int bytes, long sentAt, long giveUpAt, boolean begun) {
+record SentBundle(GroupConnection connection, Bundle bundle, long sentAt, long giveUpAt, boolean begun) {
     /** How long the rest of an answer may take before the commands are sent again. */
     private static final long REST_NANOS = 20_000_000;
 
+    long first() {
+        return bundle.firstNumber();
+    }
+
+    int count() {
+        return bundle.count();
+    }
+
+    /** Its part of the bytes in flight. */
+    int bytes() {
+        return bundle.encoded().length();
+    }
+
     boolean covers(long number) {
-        return first <= number && number - first < count;
+        return first() <= number && number <= bundle.lastNumber();
     }
 
     /**
@@ -20,10 +33,10 @@ record SentBundle(
      * session's stored replies have reached their bound; then sending it again acknowledges them.
      */
     SentBundle restSoon(long now) {
-        return new SentBundle(connection, first, count, bytes, sentAt, Math.min(giveUpAt, now + REST_NANOS), true);
+        return new SentBundle(connection, bundle, sentAt, Math.min(giveUpAt, now + REST_NANOS), true);
     }
 
     SentBundle awaitedAtMost(long nanos) {
-        return new SentBundle(connection, first, count, bytes, sentAt, Math.min(giveUpAt, sentAt + nanos), begun);
+        return new SentBundle(connection, bundle, sentAt, Math.min(giveUpAt, sentAt + nanos), begun);
     }
 }

@@ -250,6 +250,9 @@ class OutcomeTest {
         FakeNodes.Arrived slow = nodes.next();
         world.runtime.run(Duration.ofMillis(2_200));
         CompletableFuture<Outcome> b = session.submit(Bytes.utf8("b"), Duration.ofSeconds(5));
+        // After BUSY the commands are bundled anew.
+        nodes.refuse(nodes.next(), "BUSY", 0, true);
+        world.runtime.run(Duration.ofMillis(200));
         FakeNodes.Arrived both = nodes.next();
         while (both.wire() != slow.wire()) {
             nodes.refuse(both, "NOT_LEADER", slow.node(), true);

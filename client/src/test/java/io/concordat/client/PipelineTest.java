@@ -244,7 +244,36 @@ class PipelineTest {
         FakeNodes.Arrived second = nodes.next();
         nodes.refuse(second, "GAP", 0, false);
         world.runtime.run(Duration.ofMillis(2_300));
-        assertThat(nodes.next().commands()).containsExactly("a", "b");
+        assertThat(nodes.arrived).extracting(FakeNodes.Arrived::commands).containsExactly(List.of("a"), List.of("b"));
+    }
+
+    /** A slow member still holds the first copy, and would order any other bundle with these commands too. */
+    @Test
+    void aBundleThatTimesOutIsRepeatedUnchangedUntilTheGroupIsBusy() {
+        ClientSession session = world.openSession();
+        for (String command : List.of("a", "b")) {
+            submit(session, command);
+            world.settle();
+        }
+        nodes.execute(nodes.next());
+        Bytes slow = nodes.next().bundle().encoded();
+        world.runtime.run(Duration.ofMillis(1_900));
+        nodes.arrived.clear(); // the acknowledgement of "a"
+        world.runtime.run(Duration.ofMillis(400));
+        submit(session, "c");
+        world.settle();
+
+        List<FakeNodes.Arrived> again =
+                nodes.arrived.stream().filter(each -> each.bundle().count() > 0).toList();
+        assertThat(again).extracting(FakeNodes.Arrived::commands).containsExactly(List.of("b"), List.of("c"));
+        assertThat(again.get(0).bundle().encoded()).isEqualTo(slow);
+
+        nodes.arrived.clear();
+        again.forEach(each -> nodes.refuse(each, "BUSY", 0, true));
+        world.runtime.run(Duration.ofMillis(200));
+        FakeNodes.Arrived fresh = nodes.next();
+        assertThat(fresh.commands()).containsExactly("b", "c");
+        assertThat(fresh.bundle().repliesAcknowledged()).isEqualTo(1);
     }
 
     @Test
