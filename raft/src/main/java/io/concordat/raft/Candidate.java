@@ -43,6 +43,11 @@ final class Candidate extends Campaign {
     }
 
     @Override
+    public boolean electing() {
+        return true;
+    }
+
+    @Override
     public Transition synced() {
         return ownVoteSynced() ? granted(core.self) : Transition.NONE;
     }

@@ -122,6 +122,11 @@ final class Follower implements RoleState {
         }
     }
 
+    @Override
+    public boolean electing() {
+        return core.leader.node() == 0 && core.term() > core.termAtStart;
+    }
+
     /** The election timer runs with full precision, or followers would campaign at the same time. */
     @Override
     public boolean idle() {

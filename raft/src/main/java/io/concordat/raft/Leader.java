@@ -234,6 +234,11 @@ final class Leader implements RoleState {
     }
 
     @Override
+    public boolean electing() {
+        return core.log.commit() < firstOwn;
+    }
+
+    @Override
     public boolean idle() {
         return core.log.commit() == core.log.lastIndex() && reads.isEmpty() && !transfer.inProgress();
     }

@@ -6,16 +6,25 @@ package io.concordat.raft;
  * tick to the next. A paused, cold or overloaded replica is patient by itself, and every timeout still ends after some
  * ticks.
  *
+ * <p>A tick counts for a quarter of the election timeout at most, because an idle replica ticks that seldom. During an
+ * election the replica ticks every 10 ms, and a late tick counts for no more: votes need signatures and synced writes,
+ * which are slowest just after a start, and an election that runs out wastes them.
+ *
  * <p>Timers hold real times, and are postponed by what this clock loses. Leases and heartbeats never use it.
  */
 final class OwnClock {
+    private static final long TICK_NANOS = 10_000_000;
+    private static final int TICKS_OF_ELECTION = 50;
+
     private final long mostPerTick;
+    private final long mostInElection;
     private boolean started;
     /** Time after this does not count until the next tick. */
     private long countsUntil;
 
-    OwnClock(long mostPerTickNanos) {
-        this.mostPerTick = mostPerTickNanos;
+    OwnClock(long electionNanos) {
+        this.mostPerTick = electionNanos / 4;
+        this.mostInElection = Math.min(mostPerTick, Math.max(TICK_NANOS, electionNanos / TICKS_OF_ELECTION));
     }
 
     /** Returns how much of the time since the last call does not count. */
@@ -29,8 +38,9 @@ final class OwnClock {
     }
 
     /** A tick has come at {@code nanos}, or was skipped on purpose. */
-    void ticked(long nanos) {
-        countsUntil = started ? Math.max(countsUntil, nanos + mostPerTick) : nanos + mostPerTick;
+    void ticked(long nanos, boolean electing) {
+        long until = nanos + (electing ? mostInElection : mostPerTick);
+        countsUntil = started && !electing ? Math.max(countsUntil, until) : until;
         started = true;
     }
 }

@@ -23,6 +23,7 @@ final class RaftCore {
     final RandomSource random;
     final StepOutput out;
     final Ballot ballot;
+    final long termAtStart;
     final RaftLog log;
     final KnownLeader leader;
     final StateLossRecovery recovery;
@@ -44,6 +45,7 @@ final class RaftCore {
         this.random = start.random();
         this.out = out;
         this.ballot = new Ballot(start.hardState(), out);
+        this.termAtStart = ballot.term();
         this.log = new RaftLog(start, config, out);
         this.leader = new KnownLeader(self, isOnlyMember(), config, out);
         this.recovery = new StateLossRecovery(start, log, ballot, config, out);

@@ -40,7 +40,7 @@ public final class RaftProtocol implements Protocol {
         this.fromPeers = new PeerMessages(core, roles);
         this.snapshotRequests = new SnapshotRequests(out::add);
         this.pauseNanos = core.config.electionNanos() / 2;
-        this.clock = new OwnClock(core.config.electionNanos() / 4);
+        this.clock = new OwnClock(core.config.electionNanos());
     }
 
     @Override
@@ -75,7 +75,7 @@ public final class RaftProtocol implements Protocol {
         }
         if (event instanceof Event.Tick) {
             lastTick = now;
-            clock.ticked(now);
+            clock.ticked(now, roles.current().electing());
         }
     }
 
@@ -139,7 +139,8 @@ public final class RaftProtocol implements Protocol {
 
     @Override
     public long idleNanos() {
-        return !failed && roles.current().idle() ? core.config.idleNanos() : 0;
+        RoleState role = roles.current();
+        return !failed && role.idle() && !role.electing() ? core.config.idleNanos() : 0;
     }
 
     /** A lease lasts only while heartbeats of its own group are answered. */
@@ -162,7 +163,7 @@ public final class RaftProtocol implements Protocol {
     @Override
     public void sleptUntil(long nanos) {
         lastTick = Math.max(lastTick, nanos);
-        clock.ticked(nanos);
+        clock.ticked(nanos, false);
     }
 
     @Override

@@ -23,6 +23,11 @@ interface RoleState {
     /** A message of the current term (pre-vote replies: of any), except those that every role answers alike. */
     Transition received(int sender, RaftMessage message);
 
+    /** Whether a new term has begun and has no established leader yet. See {@link OwnClock}. */
+    default boolean electing() {
+        return false;
+    }
+
     /** Whether the next tick may come as late as {@link RaftConfig#idleNanos}. */
     default boolean idle() {
         return false;

@@ -53,6 +53,30 @@ class PauseRulesTest {
         assertThat(c.network).noneMatch(flying -> flying.message() instanceof RaftMessage.PreVote);
     }
 
+    /** On cold machines a vote takes seconds, while ticks are only a little late. */
+    @Test
+    void R96_anElectionOnSlowMachinesNeedsOneTerm() {
+        TestCluster c = TestCluster.led(3, 1);
+        c.at(1).crash();
+        c.at(2).autoSync = false;
+        c.at(3).autoSync = false;
+        while (c.at(2).term() == 1 && c.at(3).term() == 1) {
+            c.run(1);
+        }
+        for (int tick = 0; tick < 45; tick++) {
+            c.now += 40 * MILLI;
+            c.run(1);
+        }
+        for (int node = 2; node <= 3; node++) {
+            c.at(node).autoSync = true;
+            c.at(node).syncAll();
+            c.at(node).pump();
+        }
+        c.run(20);
+        assertThat(c.leader())
+                .hasValueSatisfying(leader -> assertThat(leader.term()).isEqualTo(2));
+    }
+
     @Test
     void R94_aHeartbeatThatIsDueDoesNotWaitForTheNextTick() {
         Bench b = Bench.leader(3);
