@@ -112,8 +112,9 @@ public final class Simulation {
     /**
      * {@code all}, {@code none}, or names with commas between them, as on the command line. With {@code all}, an
      * administrator also changes the cluster in most seeds; with {@code changes} or {@code all,changes}, in every seed.
-     * {@code cpu} selects {@code slow-cpu}, {@code shared-cpu} and {@code cold-start}. A list that names any of them,
-     * and no changes, runs every seed on busy machines, which must show progress under load.
+     * {@code cpu} selects {@code slow-cpu}, {@code shared-cpu} and {@code cold-start}. {@code all} has them in some
+     * seeds. A list that names any of them, and no changes, runs every seed on busy machines, which must show progress
+     * under load.
      */
     public Simulation faults(String names) {
         FaultSelection selection = FaultSelection.parse(names);

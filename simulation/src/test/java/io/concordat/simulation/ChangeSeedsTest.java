@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.internal.cpu.CpuFault;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +85,10 @@ class ChangeSeedsTest {
         };
 
         assertThat(Simulation.of(new RaftFactory()).faults("all").faultNames()).contains("crash", "switch-protocol");
-        assertThat(Simulation.of(foreign).faults("all").faultNames()).hasSize(FaultKind.ALL.size());
+        assertThat(Simulation.of(foreign).faults("all").faultNames())
+                .contains("crash", "slow-cpu")
+                .doesNotContain("switch-protocol")
+                .hasSize(FaultKind.ALL.size() + CpuFault.values().length);
         assertThat(Simulation.of(new PbftFactory())
                         .nodes(4)
                         .byzantine(1, "silent")

@@ -53,7 +53,7 @@ public record FaultSelection(Set<FaultKind> faults, Set<ChangeKind> changes, boo
                 inOrder(faults),
                 implied ? EnumSet.allOf(ChangeKind.class) : named,
                 !named.isEmpty(),
-                new CpuSelection(cpu, !cpu.isEmpty()));
+                new CpuSelection(implied ? EnumSet.allOf(CpuFault.class) : cpu, !cpu.isEmpty()));
     }
 
     private static String names() {
