@@ -34,13 +34,11 @@ final class Catchup {
     private static final long SERVE = 2;
     private static final int SLOTS_AT_ONCE = 16;
     private static final int FETCHES_AT_ONCE = 4;
-
     private static final int EMPTY_WINDOWS = 4;
     private static final int MAX_BYTES = 1 << 20;
 
     private final PbftCore core;
     private final SlotExecution execution;
-
     private final ViewChanger changer;
     private final PbftCompaction compaction;
     private final PeerContact contact;
@@ -72,7 +70,6 @@ final class Catchup {
 
         private Peer(Beat first, long longAgo) {
             beat = first;
-
             servedAt = longAgo;
         }
     }
@@ -98,7 +95,6 @@ final class Catchup {
             PeerContact contact) {
         this.core = core;
         this.execution = execution;
-
         this.changer = changer;
         this.compaction = compaction;
         this.contact = contact;
@@ -112,7 +108,6 @@ final class Catchup {
      */
     void tick(boolean waiting, boolean needsCheckpoint) {
         waits = needsCheckpoint;
-
         if (beatAt == Long.MIN_VALUE) {
             beatAt = core.now();
         }
@@ -306,9 +301,7 @@ final class Catchup {
     }
 
     void received(int sender, Beat beat) {
-
         Peer peer = peers.computeIfAbsent(sender, s -> new Peer(beat, core.now() - core.config.beatNanos()));
-
         peer.beat = beat;
         peer.beatAt = core.now();
         changer.reported(sender, beat.silent(), beat.active());
@@ -405,7 +398,6 @@ final class Catchup {
                 return;
             }
             CommitCertificate certificate = certificate(certificates.get(i));
-
             boolean more = i == both - 1 && entry.index() < execution.durable();
             core.answersTo(under.to).use(entry.size());
             core.out.send(under.to, new Decided(certificate, entry.batch(), more));

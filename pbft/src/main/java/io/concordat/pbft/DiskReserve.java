@@ -3,10 +3,8 @@ package io.concordat.pbft;
 import io.concordat.batch.Bundle;
 import io.concordat.pbft.PbftMessage.Body;
 import io.concordat.pbft.PbftMessage.Decided;
-import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.Offer;
 import io.concordat.pbft.PbftMessage.PrePrepare;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Message;
 
 /**
@@ -31,7 +29,6 @@ final class DiskReserve {
 
     void diskSpace(boolean nowFull) {
         if (!nowFull) {
-
             used = 0;
         }
         full = nowFull;
@@ -57,10 +54,6 @@ final class DiskReserve {
     }
 
     boolean admits(Message message) {
-        Message plain = message instanceof NumberedForward numbered ? numbered.forward() : message;
-        if (plain instanceof Forward forward) {
-            return admits(forward.bundle());
-        }
         boolean batch = message instanceof PrePrepare || message instanceof Decided || message instanceof Body;
         return batch ? !usedUp() : !(full && message instanceof Offer);
     }

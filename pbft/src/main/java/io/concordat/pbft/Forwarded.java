@@ -33,14 +33,17 @@ final class Forwarded {
     /**
      * Takes a bundle for one of the next batches, unless it has crossed its decision on the way.
      *
-     * @param next the first slot that the sender had not executed; 0 if unknown
+     * @param next the first slot that the sender had not executed; 0 below revision 4, where time must tell
      */
     void received(int sender, Bundle bundle, long next) {
         Hash digest = bundle.digest();
         Allowance allowance = allowances.computeIfAbsent(sender, s -> new Allowance(perSecond));
         // A backup that waits for an older decision again has no stored reply, or runs release 0.3: it needs a slot.
-        boolean settled = (next > 0 && core.decided.inOrAfterSlot(bundle, next))
-                || core.decided.after(bundle, core.now() - core.config.requestNanos() / 16);
+        boolean settled = next > 0
+                ? core.decided.inOrAfterSlot(bundle, next)
+                : core.decided.after(
+                        bundle,
+                        core.now() - core.config.transitNanos(bundle.encoded().length()));
         if (settled
                 || waiting.containsKey(digest)
                 || !allowance.take(bundle.encoded().length(), core.now())) {

@@ -142,9 +142,8 @@ public final class PbftProtocol implements Protocol {
                         idle && core.view.active(),
                         contact.heardAt(primary),
                         changer.fault()));
-        int proposer = core.view.active() ? primary : contact.primaryOfOthers();
-        if (monitor.takeForward() && proposer != 0 && proposer != core.self) {
-            requests.forward(proposer, execution.executed());
+        if (monitor.takeForward(requests.roundBytes()) && core.view.active() && primary != core.self) {
+            requests.forward(primary, execution.executed());
         }
         String unfit = unfitToLead();
         if (unfit == null) {
@@ -194,7 +193,6 @@ public final class PbftProtocol implements Protocol {
         agreement.acceptInTurn();
         if (execution.executed() > executed) {
             executed = execution.executed();
-
             checkpoints.settle();
         }
         if (core.slots.low() > low) {
@@ -248,19 +246,10 @@ public final class PbftProtocol implements Protocol {
                 recovery.lost());
     }
 
-    /**
-     * A replica that does not vote is not ready. Below revision 4 it may have left its view alone, for a long time.
-     * It still executes and answers, and counts as ready, so that it does not hold up a rolling upgrade.
-     */
+    /** A replica between views does not vote, and so is not ready. */
     @Override
     public int servingLeader() {
-        if (!contact.hasQuorum()) {
-            return 0;
-        }
-        if (core.view.active()) {
-            return leader();
-        }
-        return core.config.complains() ? 0 : contact.primaryOfOthers();
+        return contact.hasQuorum() ? leader() : 0;
     }
 
     @Override
@@ -328,7 +317,6 @@ public final class PbftProtocol implements Protocol {
 
         @Override
         public void on(Event.Tick event) {
-
             boolean silent = core.view.silent();
             recovery.tick();
             if (silent && core.view.votes()) {
@@ -568,7 +556,7 @@ public final class PbftProtocol implements Protocol {
     }
 
     private void onForward(int sender, Bundle bundle, long next) {
-        if (!agreement.underWay(bundle)) {
+        if (core.reserve.admits(bundle) && !agreement.underWay(bundle)) {
             forwarded.received(sender, bundle, next);
             if (catchup.idle(false)) {
                 // The next tick of an idle replica is far away.

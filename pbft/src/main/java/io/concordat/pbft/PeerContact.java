@@ -6,7 +6,6 @@ import io.concordat.protocol.MemberProgress;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Which replicas are in contact and how far they have executed. It affects readiness, timeouts and what is
@@ -25,8 +24,7 @@ final class PeerContact {
     /** {@code lag} is measured when the beat arrives: a fast group decides more than a window between two beats. */
     private record Position(long executed, long lag) {}
 
-    /** {@code view} is -1 during a view change. */
-    private record Report(long at, long view, long executed, boolean votes) {}
+    private record Report(long at, long executed, boolean votes) {}
 
     PeerContact(PbftCore core) {
         this.core = core;
@@ -34,7 +32,7 @@ final class PeerContact {
 
     /** {@code executed}: the last slot that is executed here. */
     void received(int sender, Beat beat, long executed) {
-        reports.put(sender, new Report(core.now(), beat.active() ? beat.term() : -1, beat.index(), !beat.silent()));
+        reports.put(sender, new Report(core.now(), beat.index(), !beat.silent()));
         positions.put(sender, new Position(beat.index(), executed - beat.index()));
     }
 
@@ -58,15 +56,14 @@ final class PeerContact {
             return; // a repeated vote can be far below the sender's progress; only a beat shows that
         }
         long executed = Math.max(before.executed(), vote.index() - core.config.open());
-        reports.put(sender, new Report(core.now(), vote.term(), executed, true));
+        reports.put(sender, new Report(core.now(), executed, true));
     }
 
     /** See {@link io.concordat.protocol.Protocol#heardFrom}. */
     void heardFrom(int node, long nanos) {
         heardAt.merge(node, nanos, Math::max);
         reports.computeIfPresent(
-                node,
-                (same, last) -> new Report(Math.max(last.at(), nanos), last.view(), last.executed(), last.votes()));
+                node, (same, last) -> new Report(Math.max(last.at(), nanos), last.executed(), last.votes()));
     }
 
     /** Any message has arrived. Beats may wait behind others for seconds. */
@@ -96,23 +93,10 @@ final class PeerContact {
 
     /** Whether a quorum of replicas that vote is in contact, this one included. */
     boolean hasQuorum() {
-        return voters().count() + (core.view.silent() ? 0 : 1) >= core.quorums.quorum();
-    }
-
-    /** The primary of a view in which a quorum works without this replica; 0 for none. */
-    int primaryOfOthers() {
-        for (Report report : reports.values()) {
-            long view = report.view();
-            if (view >= 0 && voters().filter(other -> other.view() == view).count() >= core.quorums.quorum()) {
-                int primary = core.quorums.primary(view);
-                return primary == core.self ? 0 : primary;
-            }
-        }
-        return 0;
-    }
-
-    private Stream<Report> voters() {
-        return reports.values().stream().filter(report -> report.votes() && core.now() - report.at() < CONTACT_NANOS);
+        long others = reports.values().stream()
+                .filter(report -> report.votes() && core.now() - report.at() < CONTACT_NANOS)
+                .count();
+        return others + (core.view.silent() ? 0 : 1) >= core.quorums.quorum();
     }
 
     /** The last slot that f+1 others report, so that Byzantine replicas alone cannot raise it. */

@@ -29,6 +29,7 @@ final class PendingRequests {
     private final Map<Hash, Bundle> watched = new LinkedHashMap<>();
 
     private long round;
+    private long roundBytes;
     /** When the view of this round began. */
     private long viewSince;
     /** The cluster time at which the state machine has something to do. */
@@ -99,14 +100,14 @@ final class PendingRequests {
         watched.clear();
         Deque<Iterator<Bundle>> turns = new ArrayDeque<>();
         queues.values().forEach(queue -> turns.add(queue.values().iterator()));
-        long room = core.config.roundBytes();
+        roundBytes = 0;
         while (!turns.isEmpty()) {
             Iterator<Bundle> client = turns.removeFirst();
             Bundle bundle = client.next();
-            room -= bundle.encoded().length();
-            if (room < 0 && !watched.isEmpty()) {
+            if (roundBytes + bundle.encoded().length() > core.config.roundBytes() && !watched.isEmpty()) {
                 break;
             }
+            roundBytes += bundle.encoded().length();
             watched.put(bundle.digest(), bundle);
             if (client.hasNext()) {
                 turns.addLast(client);
@@ -118,6 +119,11 @@ final class PendingRequests {
                 queues.put(bundle.clientKey(), served);
             }
         }
+    }
+
+    /** Of the requests with which the round began. */
+    long roundBytes() {
+        return roundBytes;
     }
 
     boolean watchesRequests() {
@@ -141,9 +147,8 @@ final class PendingRequests {
         }
         for (Bundle bundle : unseen.values()) {
             // Release 0.3 rejects a FORWARD that names a slot.
-            boolean numbered = core.config.complains() && bundle.encoded().length() >= NumberedForward.LEAST_BYTES;
             Forward forward = new Forward(bundle);
-            core.out.send(primary, numbered ? new NumberedForward(forward, executed + 1) : forward);
+            core.out.send(primary, core.config.complains() ? new NumberedForward(forward, executed + 1) : forward);
         }
     }
 }

@@ -186,15 +186,16 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Whether the round should be forwarded now: after T/4 and T/2. Later forwards, one per T, let a member whose
-     * messages were lost end its complaint.
+     * Whether the round of so many bytes should be forwarded now: after T/4, and again T/4 later or when the first copy
+     * can have arrived. Later forwards, one per T, let a member whose messages were lost end its complaint.
      */
-    boolean takeForward() {
+    boolean takeForward(long bytes) {
         Observation seen = last;
         if (seen == null || seen.awaited() != Awaited.ROUND || waited < forwardAfter) {
             return false;
         }
-        forwardAfter = waited + (forwardAfter == config.forwardNanos() ? forwardAfter : config.requestNanos());
+        long second = Math.max(config.forwardNanos(), config.transitNanos(bytes));
+        forwardAfter = waited + (forwardAfter == config.forwardNanos() ? second : config.requestNanos());
         return true;
     }
 }

@@ -177,33 +177,14 @@ final class ViewChanger {
             return "is proved Byzantine"; // it may be just fast enough to cause no timeout
         } else if (abandoned()) {
             return "has left it";
-        } else if (silent.contains(core.view.primary())) {
-            return "has lost its state";
         }
-        return core.view.active() && lacksVoters()
-                ? "has too few voters: some have left, others lost their state"
-                : null;
+        return silent.contains(core.view.primary()) ? "has lost its state" : null;
     }
 
     /** Whether the primary itself has sent a VIEW-CHANGE for a later view. */
     private boolean abandoned() {
         ViewChange change = changes.get(core.view.primary());
         return change != null && change.statement().view() > core.view.number();
-    }
-
-    /**
-     * Whether only a later view can have a quorum. A replica that lost its state needs answers from those that have
-     * left, and they give none between views. In an idle group no request would end this view.
-     */
-    private boolean lacksVoters() {
-        if (silent.isEmpty() || core.now() - core.view.since() <= core.config.requestNanos()) {
-            return false;
-        }
-        long left = changes.values().stream()
-                .map(ViewChange::statement)
-                .filter(change -> change.view() > core.view.number() && !silent.contains(change.signer()))
-                .count();
-        return left > 0 && core.quorums.size() - left - silent.size() < core.quorums.quorum();
     }
 
     /** This replica recovered from a loss of its state and votes from view {@code first} on. */
@@ -216,22 +197,21 @@ final class ViewChanger {
     }
 
     /**
-     * A replica that returns after a loss of its state votes only in a later view. The primary follows it there, and
-     * the backups follow the primary, which costs some messages and no timeout. Each view serves for a while first,
-     * because that replica may be Byzantine.
+     * The primary follows a replica that waits alone for the next view, and the backups follow the primary. That costs
+     * some messages and no timeout. Each view serves for a while first, because that replica may be Byzantine.
+     *
+     * <p>Where there are complaints, replicas leave together, so this happens only during a recovery from a state loss.
+     * The returning replica votes only in a later view, and those that wait between views do not answer it.
      */
     private void follow() {
-        if (!core.view.leads() || core.now() < followAgainAt) {
+        if (!core.view.leads() || core.now() < followAgainAt || (core.config.complains() && returning.isEmpty())) {
             return;
         }
         // Replicas leave only for the view after one that has begun: PbftStateLossRecovery.firstView relies on it.
         long next = PbftStateLossRecovery.firstView(core.view.number());
-        for (int member : returning) {
-            ViewChange change = changes.get(member);
-            if (change != null && change.statement().view() == next) {
-                leave(next);
-                return;
-            }
+        if (changes.values().stream().anyMatch(change -> change.statement().view() == next)) {
+            core.out.because("a member waits alone for the next view");
+            leave(next);
         }
     }
 

@@ -24,7 +24,7 @@ class ComplaintTest {
 
     @Test
     void P72_aBackupThatWaitsInVainGoesOnVotingAndStopsComplaining() {
-        group.lose(f -> f.message() instanceof PbftMessage.Forward);
+        group.lose(f -> f.isForward());
         group.member(4).step(new Event.BundlePending(TestMember.request(1)));
         group.pass(4_000);
         assertThat(group.sent).anyMatch(f -> f.from() == 4 && f.message() instanceof Complaints);
@@ -168,16 +168,17 @@ class ComplaintTest {
     @Test
     void P80_belowRevisionFourAMemberLeavesAsReleaseThreeDoes() {
         TestGroup old = new TestGroup(4, 3);
-        old.lose(f -> f.message() instanceof PbftMessage.Forward);
+        old.lose(f -> f.isForward() || f.matches(Phase.VIEW_CHANGE));
         old.member(4).step(new Event.BundlePending(TestMember.request(1)));
         old.pass(3_000);
         assertThat(old.all).extracting(TestMember::view).containsExactly(0L, 0L, 0L, 1L);
-        assertThat(old.member(4).protocol.servingLeader()).isOne();
+        assertThat(old.member(4).protocol.servingLeader()).isZero();
         assertThat(old.deliverForged(new Flight(4, 2, complaints(0, 3, 4)))).isFalse();
 
-        old.member(3).step(new Event.BundlePending(TestMember.request(1)));
-        old.pass(3_000);
-        assertThat(old.all).allMatch(member -> member.protocol.status().leader() == 2);
+        // The primary follows it, so that it votes again.
+        old.loseNothing();
+        old.pass(2_500);
+        assertThat(old.all).allMatch(member -> member.protocol.servingLeader() == 2);
         assertThat(old.sent).allMatch(f -> f.message() instanceof PbftMessage);
     }
 }

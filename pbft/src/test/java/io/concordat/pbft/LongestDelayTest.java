@@ -6,9 +6,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.internal.Complaints;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Event;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,8 +33,7 @@ class LongestDelayTest {
     void P75_aByzantinePrimaryDelaysARequestNoLongerThanStated(int roundsAhead, long tickMillis) {
         long timer = tickMillis == 10 ? TestSignatures.CONFIG.requestNanos() : TestSignatures.CONFIG.longestNanos();
         group.pass(600);
-        group.lose(f -> (f.message() instanceof Forward || f.message() instanceof NumberedForward)
-                || (f.to() == 1 && f.message() instanceof Complaints));
+        group.lose(f -> f.isForward() || (f.to() == 1 && f.message() instanceof Complaints));
         Bundle victim = bundle(250_000);
         List<Backup> backups = Stream.of(2, 3, 4)
                 .map(node -> new Backup(node, roundsAhead, victim))

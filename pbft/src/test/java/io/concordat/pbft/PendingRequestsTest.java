@@ -48,8 +48,8 @@ class PendingRequestsTest {
                 new Bundle.Identity(TestSignatures.CONTEXT.cluster(), 0, Bytes.wrap(new byte[16]), victim),
                 text -> Bytes.EMPTY);
         group.lose(f -> f.to() == 1
-                && f.message() instanceof Forward forward
-                && forward.bundle().clientKey().equals(victim));
+                && f.isForward()
+                && NumberedForward.bundleOf(f.message()).clientKey().equals(victim));
         for (int request = 0; request <= 1_200; request++) {
             Bundle bundle = request < 1_200 ? large(request, 5_000) : ignored;
             group.all.subList(1, 4).forEach(backup -> backup.step(new Event.BundlePending(bundle)));
@@ -91,11 +91,8 @@ class PendingRequestsTest {
     @Test
     void F13_oneLostMessageDoesNotMakeABackupLeave() {
         group.settle();
-        group.lose(f -> f.message() instanceof Forward
-                && group.sent.stream()
-                                .filter(s -> s.message() instanceof Forward)
-                                .count()
-                        == 1);
+        group.lose(f ->
+                f.isForward() && group.sent.stream().filter(s -> s.isForward()).count() == 1);
         group.member(2).step(new Event.BundlePending(TestMember.request(1)));
         group.pass(3_000);
 
@@ -106,7 +103,7 @@ class PendingRequestsTest {
     @Test
     void F13_aPrimaryThatIgnoresForwardedRequestsIsStillReplaced() {
         group.settle();
-        group.lose(f -> f.message() instanceof Forward);
+        group.lose(f -> f.isForward());
         for (int backup = 2; backup <= 4; backup++) {
             group.member(backup).step(new Event.BundlePending(TestMember.request(1)));
         }

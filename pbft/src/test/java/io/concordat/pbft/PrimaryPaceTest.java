@@ -94,7 +94,7 @@ class PrimaryPaceTest {
             group.pass(50);
         }
 
-        assertThat(group.sent).anyMatch(f -> f.message() instanceof Forward);
+        assertThat(group.sent).anyMatch(f -> f.isForward());
         assertThat(group.member(2).view()).isZero();
         group.pass(1_100);
         assertThat(group.member(2).applied.stream().flatMap(batch -> batch.bundles().stream()))

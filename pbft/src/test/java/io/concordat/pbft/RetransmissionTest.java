@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.MemberProgress;
 import java.util.List;
@@ -64,15 +62,12 @@ class RetransmissionTest {
         group.lose(flight -> flight.message() instanceof Vote);
         request();
         group.pass(1_500);
-        assertThat(group.sent)
-                .noneMatch(
-                        flight -> flight.message() instanceof Forward || flight.message() instanceof NumberedForward);
+        assertThat(group.sent).noneMatch(flight -> flight.isForward());
     }
 
     @Test
     void aPrimaryThatIgnoresALargeRequestIsReplaced() {
-        group.lose(flight -> flight.to() == 1
-                && (flight.message() instanceof Forward || flight.message() instanceof NumberedForward));
+        group.lose(flight -> flight.to() == 1 && flight.isForward());
         for (int node = 2; node <= 4; node++) {
             group.member(node).step(new Event.BundlePending(bundle));
         }
@@ -86,9 +81,7 @@ class RetransmissionTest {
         request();
         request();
         group.pass(3_000);
-        assertThat(group.sent)
-                .noneMatch(
-                        flight -> flight.message() instanceof Forward || flight.message() instanceof NumberedForward);
+        assertThat(group.sent).noneMatch(flight -> flight.isForward());
         assertThat(group.member(1).applied.stream().flatMap(batch -> batch.bundles().stream()))
                 .hasSize(1);
     }

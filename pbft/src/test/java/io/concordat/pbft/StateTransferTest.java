@@ -361,13 +361,13 @@ class StateTransferTest {
     }
 
     @Test
-    void aMemberAloneInALaterViewStillBringsItsClientsToThePrimaryOfTheOthers() {
+    void theRequestOfAMemberThatLeftAloneIsOrderedInTheNextView() {
         TestGroup group = new TestGroup(4, 3);
-        TestMember two = group.member(2);
-        group.lose(f -> f.message() instanceof PbftMessage.Forward);
-        two.step(new Event.BundlePending(TestMember.request(1)));
-        group.pass(3_000);
-        assertThat(two.view()).isEqualTo(1);
+        TestMember three = group.member(3);
+        group.lose(f -> f.isForward());
+        three.step(new Event.BundlePending(TestMember.request(1)));
+        group.pass(2_500);
+        assertThat(three.view()).isEqualTo(1);
         group.loseNothing();
         group.pass(5_000);
         assertThat(group.executed()).containsOnly(2L);

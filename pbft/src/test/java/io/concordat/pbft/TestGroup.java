@@ -16,6 +16,7 @@ import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
@@ -42,6 +43,10 @@ final class TestGroup {
 
     /** One message on its way. */
     record Flight(int from, int to, Message message) {
+        boolean isForward() {
+            return NumberedForward.bundleOf(message) != null;
+        }
+
         boolean matches(Phase phase) {
             return message instanceof PbftMessage.Signed signed
                     && signed.statement().phase() == phase;

@@ -15,6 +15,7 @@ import io.concordat.api.StateMap;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClusterClient;
 import io.concordat.engine.HostSetup;
@@ -64,6 +65,10 @@ final class CrowdedCluster {
     interface Hosting {
         default StateMachine machine(int node, int group, StateMachine usual) {
             return usual;
+        }
+
+        default int revision() {
+            return Revisions.NEWEST;
         }
 
         default Disk disk(int node, Disk usual) {
@@ -261,7 +266,7 @@ final class CrowdedCluster {
                         world.context.cluster(),
                         world.first().membership(),
                         true,
-                        EpochSettings.of(world.first()),
+                        EpochSettings.of(world.first().withRevision(hosting.revision())),
                         world.limits,
                         world.plan.protocol,
                         IntStream.range(0, groups)

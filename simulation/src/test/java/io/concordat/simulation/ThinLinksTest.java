@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientSession;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writers of large commands want more than the links of a PBFT group carry. */
 class ThinLinksTest {
@@ -20,26 +23,32 @@ class ThinLinksTest {
     private long written;
     private long sent;
 
-    private final CrowdedCluster cluster = new CrowdedCluster("pbft", 2, Map.of());
-
     @Test
     void theViewStaysAndEachCommandIsSentOnceToEachBackup() {
-        write(BYTES_PER_SECOND, SECONDS);
+        CrowdedCluster cluster = write(Revisions.NEWEST, BYTES_PER_SECOND, SECONDS);
 
         assertThat(cluster.members.stream().map(each -> each.term(1))).containsOnly(0L);
         assertThat(written).isGreaterThan(SECONDS * BYTES_PER_SECOND * 8 / 10);
         assertThat(sent).isLessThan(3 * written * 5 / 4);
     }
 
-    @Test
-    void halfOfALinkCarriesNewCommandsAlsoWhenTheyTakeLongerThanTheRequestTimeout() {
+    /** Below revision 4 a forward names no slot, and so may be ordered although it has crossed its decision. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, Revisions.NEWEST})
+    void aLinkCarriesNewCommandsAlsoWhenTheyTakeLongerThanTheRequestTimeout(int revision) {
         long rate = 256 << 10;
-        write(rate, 40);
+        write(revision, rate, 18);
 
-        assertThat(written).isGreaterThan(40 * rate / 2);
+        assertThat(written).isGreaterThan(18 * rate * 8 / 10);
     }
 
-    private void write(long bytesPerSecond, int seconds) {
+    private CrowdedCluster write(int revision, long bytesPerSecond, int seconds) {
+        CrowdedCluster cluster = new CrowdedCluster("pbft", 2, Map.of(), new CrowdedCluster.Hosting() {
+            @Override
+            public int revision() {
+                return revision;
+            }
+        });
         cluster.millisUntilReady();
         ClientSession session = cluster.await(cluster.client(1).openSession(Duration.ofHours(1), CrowdedCluster.LONG));
         cluster.world.network.observe((from, to, frame) -> sent += frame.length());
@@ -49,6 +58,7 @@ class ThinLinksTest {
             keepWriting(session);
         }
         cluster.pass(seconds * 1_000L);
+        return cluster;
     }
 
     private void keepWriting(ClientSession session) {

@@ -1,18 +1,23 @@
 package io.concordat.pbft.internal;
 
+import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.protocol.Message;
 import io.concordat.transport.Transport.Lane;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A FORWARD whose envelope names the first slot that its sender has not executed. The primary can then tell that the
  * bundle has crossed its own decision on the way. Sent from engine revision 4 on.
  */
 public record NumberedForward(Forward forward, long index) implements Message {
-    /** Ordering a smaller bundle twice costs too little to fill a link. */
-    public static final int LEAST_BYTES = 16 << 10;
+    /** The bundle of a FORWARD with or without a slot; null for any other message. */
+    public static @Nullable Bundle bundleOf(Message message) {
+        Message plain = message instanceof NumberedForward numbered ? numbered.forward() : message;
+        return plain instanceof Forward forward ? forward.bundle() : null;
+    }
 
     @Override
     public int kind() {

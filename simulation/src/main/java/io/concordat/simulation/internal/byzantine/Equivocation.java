@@ -20,6 +20,7 @@ import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
@@ -57,14 +58,15 @@ final class Equivocation {
         @Override
         void send(Effect.Send send, ByzantineReplica replica) {
             Message message = send.message();
+            Bundle forwarded = NumberedForward.bundleOf(message);
             if (!replica.otherHalf(send.to()) || !replica.chance(PERCENT)) {
                 replica.pass(send);
             } else if (message instanceof PrePrepare m && !m.batch().bundles().isEmpty()) {
                 replica.replace(send, new PrePrepare(m.statement(), damaged(m.batch(), replica)));
             } else if (message instanceof Body m && !m.batch().bundles().isEmpty()) {
                 replica.replace(send, new Body(damaged(m.batch(), replica), m.digest()));
-            } else if (message instanceof Forward m) {
-                replica.replace(send, new Forward(damaged(m.bundle(), replica)));
+            } else if (forwarded != null) {
+                replica.replace(send, new Forward(damaged(forwarded, replica)));
             } else {
                 replica.pass(send);
             }

@@ -2,10 +2,11 @@ package io.concordat.simulation.internal.byzantine;
 
 import io.concordat.batch.Bundle;
 import io.concordat.pbft.PbftMessage.Beat;
-import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
+import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
+import io.concordat.protocol.Message;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,13 +37,16 @@ final class Omission {
                 Collections.reverse(left);
                 return new Event.Proposed(proposed.proposalId(), proposed.wallMillis(), left);
             }
-            if (event instanceof Event.Received received
-                    && received.message() instanceof Forward forward
-                    && censored(forward.bundle())) {
+            if (event instanceof Event.Received received && isCensoredForward(received.message())) {
                 replica.deviated();
                 return null;
             }
             return event;
+        }
+
+        private static boolean isCensoredForward(Message message) {
+            Bundle bundle = NumberedForward.bundleOf(message);
+            return bundle != null && censored(bundle);
         }
 
         private static boolean censored(Bundle bundle) {
