@@ -24,7 +24,6 @@ public final class ProgressWatch {
     private static final long STEP_NANOS = 50_000_000;
     private static final long USUAL_TIMEOUT_NANOS = 2_000_000_000L;
     private static final long USUAL_ELECTION_NANOS = 500_000_000L;
-    private static final double LEAST_SERVED = 0.9;
 
     /** A lag that has shrunk so often is left to the healing without load. */
     private static final int MOST_LAG_CHECKS = 3;
@@ -101,12 +100,7 @@ public final class ProgressWatch {
     }
 
     private void judge(OpenLoad.Sample sample) {
-        if (sample.served < LEAST_SERVED * sample.submitted) {
-            checks.violated(
-                    "load-is-served",
-                    "from " + 5 * timeout / 1_000_000 + " ms after the faults, " + sample.served + " of "
-                            + sample.submitted + " commands were served");
-        }
+        invariants(SimulatedCluster.GROUP).loadIsServed(sample.served, sample.submitted, 5 * timeout);
         for (int group = 0; group < load.groups(); group++) {
             invariants(group).orderedOnce();
         }

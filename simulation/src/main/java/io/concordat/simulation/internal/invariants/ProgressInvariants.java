@@ -13,6 +13,7 @@ import java.util.TreeMap;
 /** What one group on busy machines must do to stay steady. Under Raft a term counts as a view. */
 public final class ProgressInvariants {
     private static final double MOST_ORDERED = 1.2;
+    private static final double LEAST_SERVED = 0.9;
     private static final int MOST_NEW_VIEWS = 3;
 
     /** The default checkpoint interval. A member that is no further behind has caught up. */
@@ -102,6 +103,15 @@ public final class ProgressInvariants {
                 "ordered-once",
                 () -> orderedBytes + " bytes of commands were ordered, more than " + MOST_ORDERED + " times the "
                         + distinctBytes + " distinct ones");
+    }
+
+    /** About the commands that were submitted from {@code afterNanos} after the last fault. */
+    public void loadIsServed(long served, long submitted, long afterNanos) {
+        checks.require(
+                served >= LEAST_SERVED * submitted,
+                "load-is-served",
+                () -> "from " + afterNanos / 1_000_000 + " ms after the faults, " + served + " of " + submitted
+                        + " commands were served");
     }
 
     /** A NEW-VIEW, with its hundreds of signatures, leaves on a connection that will deliver it. */

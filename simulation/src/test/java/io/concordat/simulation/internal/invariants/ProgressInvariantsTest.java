@@ -45,6 +45,15 @@ class ProgressInvariantsTest {
     }
 
     @Test
+    void nineTenthsOfTheLoadMustBeServed() {
+        progress.loadIsServed(90, 100, 0);
+        assertThat(broken()).isEmpty();
+
+        progress.loadIsServed(89, 100, 0);
+        assertThat(broken()).containsExactly("load-is-served");
+    }
+
+    @Test
     void aMemberMayWaitWithOthersOrAfterAStateLossButNotAlone() {
         for (long now : List.of(0L, 10L)) {
             progress.stand(members(WORKS, WAITS, WAITS, WAITS), Set.of(), now, 10);
