@@ -251,16 +251,16 @@ class PipelineTest {
     @Test
     void aBundleThatTimesOutIsRepeatedUnchangedUntilTheGroupIsBusy() {
         ClientSession session = world.openSession();
-        for (String command : List.of("a", "b")) {
-            submit(session, command);
-            world.settle();
-        }
+        CompletableFuture<Outcome> a = submit(session, "a");
+        world.settle();
+        CompletableFuture<Outcome> b = submit(session, "b");
+        world.settle();
         nodes.execute(nodes.next());
         Bytes slow = nodes.next().bundle().encoded();
         world.runtime.run(Duration.ofMillis(1_900));
         nodes.arrived.clear(); // the acknowledgement of "a"
         world.runtime.run(Duration.ofMillis(400));
-        submit(session, "c");
+        CompletableFuture<Outcome> c = submit(session, "c");
         world.settle();
 
         List<FakeNodes.Arrived> again =
@@ -274,6 +274,9 @@ class PipelineTest {
         FakeNodes.Arrived fresh = nodes.next();
         assertThat(fresh.commands()).containsExactly("b", "c");
         assertThat(fresh.bundle().repliesAcknowledged()).isEqualTo(1);
+        nodes.execute(fresh);
+        world.settle();
+        assertThat(List.of(a, b, c)).allMatch(CompletableFuture::isDone);
     }
 
     @Test
