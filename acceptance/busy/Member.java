@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A member process with the groups main, g1, g2 and so on. It prints a {@link Report} five times a second. */
+/** A member process with the groups main, g1, g2 and so on. It prints a {@link Report} again and again. */
 @NullMarked
 public final class Member {
     private Member() {}
@@ -32,7 +32,8 @@ public final class Member {
                 line.append(' ').append(status.appliedIndex());
             }
             System.out.println(line);
-            Thread.sleep(200);
+            // The reports of many groups must not be a load of their own.
+            Thread.sleep(Math.max(200, 20 * groups));
         }
         Runtime.getRuntime().halt(1);
     }
