@@ -1,4 +1,4 @@
-// The clients of etcd-large.sh: node etcd-large.js PORT SCALE. Prints what they saw as JSON; "wrong" lists what must not be.
+// The clients of etcd-large.sh: node etcd-large.js PORT SCALE STAGE... Prints what they saw as JSON; "wrong" lists what must not be.
 // It speaks HTTP/2 and HTTP/1.1 itself, so that it can send everything at once and leave responses unread.
 const http2 = require('http2'), http = require('http'), net = require('net');
 const port = +process.argv[2], scaled = (full, least) => Math.max(least, Math.round(full * process.argv[3]));
@@ -81,8 +81,11 @@ async function bulkLoad() {
   return {grpc: tally(calls), gateway: tally(posts)};
 }
 
-async function largeReads() {
+async function fill() {
   for (let i = 0; i < 100; i++) check('a put within the quota', (await grpc('KV/Put', put('k' + i))).status === 'ok');
+}
+
+async function largeReads() {
   const times = scaled(10, 2);
   const answers = await Promise.all([
     grpc('KV/Txn', Array(times).fill(field(2, field(1, ALL)))),
@@ -136,7 +139,8 @@ async function halfRequests() {
 }
 
 (async () => {
-  for (const work of [bulkLoad, largeReads, largeDelete, fullOfSmallKeys, halfRequests]) await stage(work.name, work);
+  const stages = {bulkLoad, fill, largeReads, largeDelete, fullOfSmallKeys, halfRequests};
+  for (const name of process.argv.slice(4)) await stage(name, stages[name]);
   console.log(JSON.stringify({...seen, wrong: [...new Set(seen.wrong)]}));
   process.exit(0);
 })();
