@@ -49,6 +49,10 @@ module io.concordat.core {
             io.concordat.remote,
             io.concordat.services,
             io.concordat.storage;
+    exports io.concordat.feed.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.simulation;
     exports io.concordat.runtime.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -1,7 +1,9 @@
 package io.concordat.client;
 
+import io.concordat.api.Changes;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
+import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Futures;
 import java.time.Duration;
@@ -85,6 +87,11 @@ public final class ClientGroup implements Group {
     @Override
     public AutoCloseable onEvent(Consumer<Bytes> receiver, Runnable lost) {
         return sessions.onEvent(receiver, lost);
+    }
+
+    @Override
+    public Subscription listen(long afterIndex, Changes.Listener listener) {
+        return RemoteFeed.start(client(), name, afterIndex, listener);
     }
 
     @Override

@@ -139,6 +139,10 @@ public final class ClusterClient implements AutoCloseable {
         })::run;
     }
 
+    boolean followsEpochs() {
+        return known != null;
+    }
+
     KnownEpochs known() {
         if (known == null) {
             throw new IllegalStateException("this client was made without the epochs of its cluster");

@@ -32,6 +32,7 @@ import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.CachingVerifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
+import io.concordat.feed.internal.FeedPage;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;
 import io.concordat.transport.wire.ClientWire;
@@ -86,6 +87,9 @@ final class ChangingNodes {
         long grants;
 
         EpochUpdate offers;
+        /** Its answer to every question for changes. */
+        FeedPage changes = new FeedPage(0, 0, 0, List.of(), false);
+
         String refusal = "";
         long applied = 50;
         String state = "equal";
@@ -276,6 +280,10 @@ final class ChangingNodes {
                         (node.offers == null ? history.after(in.u64()) : node.offers).encode();
                     case NodeOperations.REPORT -> report(number).encode();
                     case NodeOperations.NEW_KEY -> signer(50 + number).publicKey();
+                    case NodeOperations.CHANGES -> {
+                        reply.setError(node.refusal).setMessage("its own reason");
+                        yield node.changes.encode();
+                    }
                     default -> {
                         reply.setError(node.refusal).setMessage("its own reason");
                         yield Proposal.decode(in)

@@ -37,6 +37,20 @@ public interface Group {
         throw new UnsupportedOperationException("this view of the group " + name() + " receives no events");
     }
 
+    /**
+     * Calls {@code listener} with every batch of changes after {@code afterIndex}: in order, each once, one call at a
+     * time. It continues by itself after restarts of members and changes of the leader or the members. Under PBFT, f+1
+     * members vouch for each change. The key needs the right to read the whole group.
+     *
+     * <p>The members keep only their newest changes ({@code changes.kept-bytes}). A listener that needs older ones gets
+     * {@link Changes.Listener#gap}. Returns at once; {@link Subscription#ended} tells when and why it has ended.
+     *
+     * @param afterIndex the last index that the caller has processed; 0 for all from the beginning
+     */
+    default Subscription listen(long afterIndex, Changes.Listener listener) {
+        throw new UnsupportedOperationException("this view of the group " + name() + " receives no changes");
+    }
+
     /** Reads linearizably. */
     CompletableFuture<Outcome> query(Bytes query);
 

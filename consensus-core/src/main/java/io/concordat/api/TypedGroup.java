@@ -3,6 +3,7 @@ package io.concordat.api;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -37,6 +38,14 @@ public final class TypedGroup<Q, R> {
     /** Reads linearizably. */
     public CompletableFuture<R> query(Q query) {
         return typed(group.query(encode(query)));
+    }
+
+    /**
+     * As {@link Group#listen}, with decoded commands and replies. A change that the codec cannot read, such as a
+     * command of a newer version, ends the subscription before its batch.
+     */
+    public Subscription listen(long afterIndex, TypedChanges.Listener<Q, R> listener) {
+        return group.listen(afterIndex, DecodingListener.of(codec, Objects.requireNonNull(listener, "listener")));
     }
 
     /** A derived future does not pass a cancellation or an {@code orTimeout} on by itself. */

@@ -2,6 +2,7 @@ package io.concordat.engine;
 
 import io.concordat.api.Changes;
 import io.concordat.engine.internal.execution.Thrown;
+import io.concordat.feed.internal.GapHandling;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
@@ -26,8 +27,6 @@ public final class ChangeFeed {
     /** Short, so that no thread outlives a closed node. */
     private static final long IDLE_MILLIS = 100;
 
-    private static final long FIRST_GAP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long LONGEST_GAP_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(8);
     private static final Duration LAST_CALLS = Duration.ofSeconds(1);
 
     /** Runs listeners of programs. They may block: each gets a thread while it has something to do. */
@@ -43,7 +42,10 @@ public final class ChangeFeed {
 
     private final KeptChanges kept = new KeptChanges();
     private final List<Subscription> subscriptions = new ArrayList<>();
+    private final FeedWaiters remote = new FeedWaiters();
     private boolean suspended;
+    private long executed;
+    private long repairedAt;
 
     /** A feed whose changes take about {@code mostBytes} of the heap. */
     public ChangeFeed(long mostBytes) {
@@ -67,6 +69,7 @@ public final class ChangeFeed {
         synchronized (memory) {
             memory.free += kept.bytes();
             kept.restart(index);
+            passed(index);
             subscriptions.forEach(Subscription::wake);
         }
     }
@@ -82,6 +85,7 @@ public final class ChangeFeed {
     public void resume(long index) {
         synchronized (memory) {
             suspended = false;
+            repairedAt = index;
             subscriptions.forEach(each -> each.delivered = Math.min(each.delivered, index - 1));
             restarted(index);
         }
@@ -102,7 +106,45 @@ public final class ChangeFeed {
                 }
                 memory.free += largest.kept.dropOldest();
             }
+            passed(changes.index());
             subscriptions.forEach(Subscription::wake);
+        }
+    }
+
+    /** The group has executed the batch {@code index}. Its changes, if it had any, were passed to {@link #applied}. */
+    public void passed(long index) {
+        synchronized (memory) {
+            executed = index;
+            remote.reached(index);
+        }
+    }
+
+    /** Runs {@code wake}, which must not block, once {@code index} is executed. The result ends the wait. */
+    Runnable whenExecuted(long index, Runnable wake) {
+        synchronized (memory) {
+            FeedWaiters.Waiter waiter = remote.add(index, wake);
+            remote.reached(executed);
+            return () -> {
+                synchronized (memory) {
+                    remote.remove(waiter);
+                }
+            };
+        }
+    }
+
+    /** What is kept from the batch {@code index} on. Null while the state differs from that of a quorum. */
+    @Nullable
+    FeedExtract extract(long index) {
+        synchronized (memory) {
+            if (suspended) {
+                return null;
+            }
+            long dropped = kept.dropped();
+            return new FeedExtract(
+                    dropped,
+                    executed,
+                    repairedAt,
+                    dropped < index ? kept.after(index - 1, FeedExtract.MOST_BATCHES) : List.of());
         }
     }
 
@@ -151,14 +193,6 @@ public final class ChangeFeed {
         }
     }
 
-    private static boolean overridesGap(Changes.Listener listener) {
-        try {
-            return listener.getClass().getMethod("gap", long.class).getDeclaringClass() != Changes.Listener.class;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("every listener has this method", e);
-        }
-    }
-
     private static final class Memory {
         private final List<ChangeFeed> feeds = new ArrayList<>();
         private long free;
@@ -185,7 +219,7 @@ public final class ChangeFeed {
         Subscription(long after, Changes.Listener listener) {
             this.delivered = after;
             this.listener = listener;
-            this.takesGaps = overridesGap(listener);
+            this.takesGaps = GapHandling.isOverriddenBy(listener);
         }
 
         /** Called with the lock. */
@@ -258,8 +292,7 @@ public final class ChangeFeed {
                 // A reload fails while there is no quorum, as after a restart. The copy would then stay incomplete.
                 boolean reloaded = call(() -> listener.gap(delivered));
                 synchronized (memory) {
-                    long longer = Math.max(FIRST_GAP_PAUSE_NANOS, 2 * gapPauseNanos);
-                    gapPauseNanos = reloaded ? 0 : Math.min(longer, LONGEST_GAP_PAUSE_NANOS);
+                    gapPauseNanos = reloaded ? 0 : GapHandling.pauseAfter(gapPauseNanos);
                     gapAgainAtNanos = System.nanoTime() + gapPauseNanos;
                 }
                 return;

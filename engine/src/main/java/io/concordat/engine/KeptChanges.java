@@ -1,6 +1,7 @@
 package io.concordat.engine;
 
 import io.concordat.api.Changes;
+import io.concordat.feed.internal.FeedBatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -66,9 +67,21 @@ final class KeptChanges {
 
     /** The first batch after {@code index}, which is at least {@link #dropped} and less than {@link #newest}. */
     Changes after(long index) {
+        return batches.get(positionAfter(index));
+    }
+
+    /** The first {@code most} batches after {@code index}, which is at least {@link #dropped}. */
+    List<FeedBatch> after(long index, int most) {
+        int from = positionAfter(index);
+        return batches.subList(from, Math.min(batches.size(), from + most)).stream()
+                .map(changes -> new FeedBatch(changes, changedWithoutCommand(changes.index())))
+                .toList();
+    }
+
+    private int positionAfter(long index) {
         int at = Collections.binarySearch(
                 batches, new Changes(index, 0, List.of()), Comparator.comparingLong(Changes::index));
-        return batches.get(at >= 0 ? at + 1 : -at - 1);
+        return at >= 0 ? at + 1 : -at - 1;
     }
 
     boolean changedWithoutCommand(long index) {

@@ -59,6 +59,7 @@ public final class ReplicaHost implements AutoCloseable {
     private final PeerIncarnations incarnations;
     private final SharedHeartbeats heartbeats;
     private final NodeAdministration administration;
+    private final FeedService feeds;
     private final SpaceWatch space;
     private final CompletableFuture<Void> stopBegun = new CompletableFuture<>();
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -74,6 +75,7 @@ public final class ReplicaHost implements AutoCloseable {
         this.incarnations = groups.node().incarnations();
         this.heartbeats = groups.heartbeats();
         this.administration = new NodeAdministration(groups);
+        this.feeds = new FeedService(groups);
         this.space = new SpaceWatch(
                 setup.disk(), groups.node().readLoop(), setup.runtime().pool(), groups::diskSpace);
     }
@@ -406,7 +408,7 @@ public final class ReplicaHost implements AutoCloseable {
 
         @Override
         public void received(ClientConnection client, Frame frame) {
-            if (stopping.get() || administration.received(client, frame)) {
+            if (stopping.get() || feeds.received(client, frame) || administration.received(client, frame)) {
                 return;
             }
             GroupHost group = groups.get(frame.group());

@@ -28,5 +28,11 @@ public final class NodeOperations {
      */
     public static final int SNAPSHOT_PIECE = 8;
 
+    /**
+     * Since 0.4, for a client that may read the whole group of the frame: a {@code FeedQuestion}. The answer is a
+     * {@code FeedPage}. It is also served by nodes whose configuration cannot change.
+     */
+    public static final int CHANGES = 9;
+
     private NodeOperations() {}
 }

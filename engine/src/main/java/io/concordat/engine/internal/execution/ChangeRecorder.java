@@ -38,6 +38,8 @@ final class ChangeRecorder {
     void publish(long index, long clusterNanos) {
         if (feed != null && (unlisted || !changes.isEmpty())) {
             feed.applied(new Changes(index, clusterNanos, changes), unlisted);
+        } else if (feed != null) {
+            feed.passed(index);
         }
         clear();
     }

@@ -124,6 +124,10 @@ public final class GroupMachine {
         if (feed != null) {
             feed.restarted(facts.index());
             changes.publishTo(feed);
+            // Members that have kept their state report this with the next batch, and listeners compare members.
+            if (changedByOpen && facts.index() > 0) {
+                changes.addUnlisted();
+            }
         }
         user.settled();
     }

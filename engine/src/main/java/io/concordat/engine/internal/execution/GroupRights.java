@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * Decides what client keys may do in one group during one epoch. A command is checked where it is executed, so all
  * replicas agree on the refusal, and a Byzantine primary cannot get a forbidden command past the others.
  */
-final class GroupRights {
+public final class GroupRights {
     private static final int LONGEST_SHOWN = 200;
 
     private final RightsTable table;
     private final int group;
 
-    GroupRights(RightsTable table, int group) {
+    public GroupRights(RightsTable table, int group) {
         this.table = table;
         this.group = group;
     }
@@ -31,8 +31,7 @@ final class GroupRights {
      * Why {@code client} may not have {@code access}; null if it may. The text is part of a reply, and so of the state.
      * The access is asked for only if the key is restricted.
      */
-    @Nullable
-    String refusal(Bytes client, Supplier<Access> access) {
+    public @Nullable String refusal(Bytes client, Supplier<Access> access) {
         List<Grant> grants = table.byKey().get(client);
         if (grants == null) {
             return null;

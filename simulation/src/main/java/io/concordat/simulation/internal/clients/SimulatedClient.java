@@ -60,6 +60,7 @@ public final class SimulatedClient {
     private final long pace;
     private final double reads;
     private final boolean readsFromAnyNode;
+    private final @Nullable SimulatedListener listener;
 
     private Incarnation incarnation;
     private @Nullable ClusterClient client;
@@ -127,6 +128,9 @@ public final class SimulatedClient {
         this.pace = (cluster.plan.load == null ? millis : BESIDE_LOAD_MILLIS) * MILLI;
         this.reads = random.between(1, 9) / 10.0;
         this.readsFromAnyNode = random.chance(0.5);
+        boolean listens =
+                cluster.plan.listeners && (group != SimulatedCluster.GROUP || machine == cluster.machines.client(0));
+        this.listener = listens ? new SimulatedListener(cluster, machine, invariants) : null;
         this.incarnation = new Incarnation(machine, 0, name());
         incarnation.end();
         cluster.epochs.onInForce(configuration -> replaceUselessFiles());
@@ -191,7 +195,15 @@ public final class SimulatedClient {
                     client, next.toString(), cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT), invariants.locks);
             limiter = cluster.plan.limiter ? new SimulatedLimiterClient(client, invariants.rates) : null;
         }
+        if (listener != null) {
+            listener.start(client, next);
+        }
         tick();
+    }
+
+    /** The index up to which it has the changes of its group; {@link Long#MAX_VALUE} if it does not listen. */
+    public long listenedThrough() {
+        return listener == null ? Long.MAX_VALUE : listener.last();
     }
 
     /** How many events of its session it has not received. */

@@ -9,11 +9,13 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
+import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.disk.Disk;
 import io.concordat.engine.internal.epoch.EpochHost;
 import io.concordat.runtime.HostRuntime;
+import io.concordat.simulation.internal.byzantine.FalseChanges;
 import io.concordat.simulation.internal.cpu.ChargedSigner;
 import io.concordat.simulation.internal.monitor.ObservedMachine;
 import io.concordat.simulation.internal.plan.Machines;
@@ -33,6 +35,7 @@ final class SimulatedEpochHost implements EpochHost {
     private final Incarnation incarnation;
     private final Lasting lasting;
     private final Configuration first;
+    private final TreeMap<Integer, ChangeFeed> feeds = new TreeMap<>();
     /** A Byzantine node wraps the transport with its first setup. */
     private @Nullable Transport wrapped;
 
@@ -102,7 +105,9 @@ final class SimulatedEpochHost implements EpochHost {
 
     private HostSetup withLastingTransport(HostSetup setup) {
         if (wrapped == null) {
-            wrapped = setup.transport();
+            wrapped = world.plan.listeners && world.byzantine.contains(node.number)
+                    ? FalseChanges.around(setup.transport(), world.random.split())
+                    : setup.transport();
         }
         return new HostSetup(
                 setup.self(),
@@ -123,13 +128,17 @@ final class SimulatedEpochHost implements EpochHost {
 
     private HostedGroup hosted(Configuration configuration, GroupDefinition group) {
         int build = Configurations.build(group);
-        return new HostedGroup(group.id(), group.name(), () -> new ObservedMachine(
-                        node.machines(group.id()),
-                        group.id() == SimulatedWorld.GROUP ? world.newServices(configuration, build) : null,
-                        build,
-                        configuration.epoch(),
-                        node.monitor(group.id()))
-                .chargedTo(incarnation.cpu()));
+        return new HostedGroup(
+                group.id(),
+                group.name(),
+                () -> new ObservedMachine(
+                                node.machines(group.id()),
+                                group.id() == SimulatedWorld.GROUP ? world.newServices(configuration, build) : null,
+                                build,
+                                configuration.epoch(),
+                                node.monitor(group.id()))
+                        .chargedTo(incarnation.cpu()),
+                world.plan.listeners ? feeds.computeIfAbsent(group.id(), id -> new ChangeFeed(Long.MAX_VALUE)) : null);
     }
 
     @Override

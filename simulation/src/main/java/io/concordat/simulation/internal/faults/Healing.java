@@ -81,6 +81,11 @@ public final class Healing {
                 "events-arrive",
                 () -> missingEvents() == 0,
                 () -> missingEvents() + " events have not reached their clients");
+        long newest = invariants.feed.newestChange();
+        await(
+                "changes-arrive",
+                () -> clients.stream().allMatch(client -> client.listenedThrough() >= newest),
+                () -> "a listener has not got the changes up to " + newest + "; " + describe());
     }
 
     /** The cluster still accepts a change, and all members and clients follow it. */

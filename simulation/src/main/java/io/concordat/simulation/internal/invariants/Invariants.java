@@ -17,6 +17,7 @@ public final class Invariants {
     public final Checks checks;
     public final ExecutionInvariants execution;
     public final ClientInvariants clients;
+    public final FeedInvariants feed;
     public final LockHolders locks;
     public final RateAdmissions rates;
     public final StateInvariants states;
@@ -32,6 +33,7 @@ public final class Invariants {
         execution = new ExecutionInvariants(checks, now, model);
         clients = new ClientInvariants(checks, model);
         machine = new MachineInvariants(checks, model);
+        feed = new FeedInvariants(checks);
         locks = new LockHolders(checks);
         rates = new RateAdmissions(checks, now);
         states = new StateInvariants(checks);

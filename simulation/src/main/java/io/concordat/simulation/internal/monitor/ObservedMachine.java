@@ -238,6 +238,7 @@ public final class ObservedMachine implements StateMachine {
     @Override
     public void settled(long settledIndex, long clusterNanos) {
         reports.lastCallStands();
+        invariants.feed.settled(node, settledIndex);
         machine.settled(settledIndex, clusterNanos);
     }
 

@@ -26,6 +26,7 @@ import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.simulation.internal.invariants.DiskImage;
 import io.concordat.simulation.internal.invariants.DiskImage.EntryTable;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.invariants.FeedInvariants;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.invariants.ReplicationInvariants;
 import io.concordat.simulation.internal.plan.HandoverStep;
@@ -473,6 +474,9 @@ public final class ReplicaMonitor implements DiskImage.Listener {
 
     void executed(CommandPosition position, long id, Bytes command, Bytes reply) {
         invariants.clients.replied(position, command, reply);
+        if (world.plan.listeners) {
+            invariants.feed.executed(new FeedInvariants.Executed(position, id, reply));
+        }
         if (tracer.on()) {
             trace("execute", position + " id=" + id + " " + command + " -> " + reply);
         }

@@ -46,9 +46,11 @@ public final class SeededMix {
         plan.lateRollbacks = random.chance(0.5);
         if (plan.workload.equals(SimulationPlan.REGISTERS) && plan.perMember == null) {
             drawMachine();
+            plan.listeners |= plan.load == null && random.chance(0.3);
         }
         plan.mix += "limiter=" + plan.limiter + " invalidChanges=" + plan.invalidChanges + " oneElectionTurn="
-                + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " " + settings;
+                + plan.oneElectionTurn + " lateRollbacks=" + plan.lateRollbacks + " listeners=" + plan.listeners + " "
+                + settings;
         settings.putAll(plan.settings.values());
         plan.settings = Settings.of(settings);
     }

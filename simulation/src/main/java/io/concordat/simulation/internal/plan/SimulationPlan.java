@@ -75,6 +75,9 @@ public final class SimulationPlan implements Cloneable {
     /** Beside the locks, in seeds with services. */
     public boolean limiter;
 
+    /** A client of each group follows its changes. The invariants need a machine that publishes none of its own. */
+    public boolean listeners;
+
     public boolean invalidChanges;
     public boolean lateRollbacks;
 

@@ -1,0 +1,118 @@
+package io.concordat.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.api.Changes;
+import io.concordat.api.Subscription;
+import io.concordat.bytes.Bytes;
+import io.concordat.change.Roster;
+import io.concordat.feed.internal.FeedBatch;
+import io.concordat.feed.internal.FeedPage;
+import io.concordat.transport.Frame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which members a listener asks and believes. */
+class RemoteFeedTest {
+    private static final Duration MOMENT = Duration.ofMillis(500);
+
+    private final List<String> seen = new ArrayList<>();
+    private ChangingNodes nodes = new ChangingNodes("pbft", 4);
+
+    private static FeedPage page(String command) {
+        Changes changes = new Changes(1, 0, List.of(new Changes.Change(Bytes.utf8(command), Bytes.EMPTY)));
+        return new FeedPage(0, 1, 0, new FeedBatch(changes, false).pieces(0, 1), false);
+    }
+
+    private Subscription listen() {
+        IntStream.rangeClosed(1, 4)
+                .mapToObj(nodes::node)
+                .forEach(node -> node.release = node.oldRelease ? "" : "0.4.0");
+        return new ClientGroup("g", nodes.client(), MOMENT, MOMENT)
+                .listen(0, batch -> seen.add(batch.changes().get(0).command().toUtf8()));
+    }
+
+    private void assertHasFailed(Subscription subscription, String... reasons) {
+        assertThatThrownBy(() -> subscription.ended().getNow(null))
+                .cause()
+                .isInstanceOf(ClientException.class)
+                .hasMessageContainingAll(reasons);
+    }
+
+    @Test
+    void membersOfAnOlderReleaseAreNamedAndNeverGetTheQuestion() {
+        IntStream.rangeClosed(2, 4).forEach(node -> nodes.node(node).oldRelease = true);
+        Subscription subscription = listen();
+        nodes.run(MOMENT);
+        assertHasFailed(subscription, "WRONG_VERSION", "node 2: it runs release 0.3 or older");
+    }
+
+    @Test
+    void duringAnUpgradeTheNewMembersServeIt() {
+        nodes = new ChangingNodes("raft", 3);
+        IntStream.rangeClosed(1, 2).forEach(node -> nodes.node(node).oldRelease = true);
+        nodes.node(3).changes = page("a");
+        Subscription subscription = listen();
+        nodes.run(Duration.ofSeconds(7));
+        assertThat(seen).containsExactly("a");
+        assertThat(subscription.ended()).isNotDone();
+    }
+
+    @Test
+    void oneMemberCannotEndItAndOneCannotKeepItAlive() {
+        nodes.node(4).refusal = "WRONG_IDENTITY";
+        IntStream.rangeClosed(1, 3).forEach(node -> nodes.node(node).silent = true);
+        Subscription subscription = listen();
+        nodes.run(Duration.ofSeconds(8));
+        assertThat(subscription.ended()).isNotDone();
+
+        nodes.node(3).silent = false;
+        nodes.node(3).refusal = "WRONG_IDENTITY";
+        nodes.node(2).silent = false;
+        nodes.run(Duration.ofSeconds(12));
+        assertHasFailed(subscription, "WRONG_IDENTITY", "node 3: its own reason");
+    }
+
+    @Test
+    void underPbftOneMemberIsNotBelieved() {
+        nodes.node(4).changes = page("forged");
+        listen();
+        nodes.run(MOMENT);
+        assertThat(seen).isEmpty();
+        IntStream.rangeClosed(1, 2).forEach(node -> nodes.node(node).changes = page("a"));
+        nodes.run(MOMENT);
+        assertThat(seen).containsExactly("a");
+    }
+
+    @Test
+    void anAnswerOfALaterEpochIsNotCountedByTheRuleOfTheOldOne() {
+        nodes = new ChangingNodes("raft", 4);
+        nodes.handOver(next -> next.withRoster(new Roster("pbft", next.roster().members())));
+        nodes.node(1).changes = page("forged");
+        listen();
+        nodes.run(MOMENT);
+        assertThat(seen).isEmpty();
+        IntStream.rangeClosed(2, 3).forEach(node -> nodes.node(node).changes = page("a"));
+        nodes.run(MOMENT);
+        assertThat(seen).containsExactly("a");
+    }
+
+    @Test
+    void itWritesNothingAndAsksNothingAfterItIsClosed() {
+        Subscription subscription = listen();
+        nodes.run(MOMENT);
+        subscription.close();
+        nodes.run(MOMENT);
+        assertThat(subscription.ended()).isCompleted();
+        assertThat(nodes.received)
+                .extracting(each -> each.frame().kind())
+                .containsOnly(Frame.Kind.STATUS, Frame.Kind.ADMIN);
+        nodes.received.clear();
+        nodes.run(Duration.ofSeconds(6));
+        assertThat(nodes.received).isEmpty();
+    }
+}

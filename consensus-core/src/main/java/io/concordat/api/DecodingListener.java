@@ -1,0 +1,73 @@
+package io.concordat.api;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.feed.internal.GapHandling;
+import io.concordat.feed.internal.UnusableChanges;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decodes changes for a typed listener. */
+class DecodingListener<Q, R> implements Changes.Listener {
+    private final Codec.Pair<Q, R> codec;
+    private final TypedChanges.Listener<Q, R> listener;
+    private long changedWithoutCommand;
+
+    private DecodingListener(Codec.Pair<Q, R> codec, TypedChanges.Listener<Q, R> listener) {
+        this.codec = codec;
+        this.listener = listener;
+    }
+
+    /** The result overrides {@code gap} only if {@code listener} does, because that decides whether a gap ends it. */
+    static <Q, R> Changes.Listener of(Codec.Pair<Q, R> codec, TypedChanges.Listener<Q, R> listener) {
+        if (!GapHandling.isOverriddenBy(listener)) {
+            return new DecodingListener<>(codec, listener);
+        }
+        return new DecodingListener<>(codec, listener) {
+            @Override
+            public void gap(long index) {
+                listener.gap(index);
+            }
+        };
+    }
+
+    @Override
+    public void changedWithoutCommand(long index) {
+        changedWithoutCommand = index;
+        listener.changedWithoutCommand(index);
+    }
+
+    @Override
+    public void applied(Changes batch) {
+        List<TypedChanges.Change<Q, R>> decoded = new ArrayList<>();
+        for (Changes.Change change : batch.changes()) {
+            // A command that the machine could not read has changed nothing.
+            if (change.reply().length() != 1 || change.reply().get(0) != TypedStateMachine.MALFORMED) {
+                decoded.add(decode(change, batch.index()));
+            }
+        }
+        if (!decoded.isEmpty() || changedWithoutCommand == batch.index()) {
+            listener.applied(new TypedChanges<>(batch.index(), batch.clusterNanos(), decoded));
+        }
+    }
+
+    /** Skipping a change would silently spoil the listener's copy, so one that cannot be read ends the subscription. */
+    @SuppressWarnings("NullAway") // Null only where the user's machine has returned null as an R.
+    private TypedChanges.Change<Q, R> decode(Changes.Change change, long index) {
+        try {
+            Bytes reply = change.reply();
+            if (reply.isEmpty() || reply.get(0) != TypedStateMachine.REPLY) {
+                throw new MalformedException("the group does not host a typed state machine");
+            }
+            return new TypedChanges.Change<>(
+                    new CheckedCodec<>(codec.requests(), "requests").decode(change.command()),
+                    new CheckedCodec<>(codec.replies(), "replies").decode(reply.slice(1, reply.length() - 1)));
+        } catch (MalformedException | RuntimeException | AssertionError e) {
+            throw new UnusableChanges(new IllegalStateException(
+                    "the listener's codec cannot read a change of batch " + index + ": " + e.getMessage()
+                            + ". If a newer version of the machine has made the change, update this program and listen"
+                            + " again after the last index that it has processed",
+                    e));
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.concordat.api;
+
+import java.util.concurrent.CompletableFuture;
+
+/** A listener that follows the changes of a group through a client: see {@link Group#listen}. Thread-safe. */
+public interface Subscription extends AutoCloseable {
+    /**
+     * Completes after the last call of the listener has returned. It completes normally when the subscription or its
+     * client was closed. It fails, and the cause is also logged, when the subscription cannot continue:
+     *
+     * <ul>
+     *   <li>with a {@code ClientException} if the members refuse it: {@code WRONG_IDENTITY} for a key without the right
+     *       to read the whole group, {@code WRONG_VERSION} for members of release 0.3 or older, and {@code USAGE} for a
+     *       group of services;
+     *   <li>with an {@link IllegalStateException} at a gap that the listener does not handle, and at a change that the
+     *       codec of a {@link TypedGroup} cannot read.
+     * </ul>
+     *
+     * A cluster that cannot be reached does not end it.
+     */
+    CompletableFuture<Void> ended();
+
+    /**
+     * Ends the subscription: no further call of the listener begins. Waits up to a second for a call that is running on
+     * another thread. The listener may call it.
+     */
+    @Override
+    void close();
+}

@@ -1,0 +1,31 @@
+package io.concordat.api;
+
+import java.util.List;
+
+/**
+ * The {@link Changes} of one batch, decoded: see {@link TypedGroup#listen}.
+ *
+ * @param index of the batch in the group's log. Store it with what you derive from the changes, and continue after it
+ * @param clusterNanos cluster time at which they were executed
+ */
+public record TypedChanges<Q, R>(long index, long clusterNanos, List<Change<Q, R>> changes) {
+    public TypedChanges {
+        changes = List.copyOf(changes);
+    }
+
+    /** One command and what the state machine replied. The reply is null if the machine returned null. */
+    public record Change<Q, R>(Q command, R reply) {}
+
+    /** As {@link Changes.Listener}, with decoded commands and replies. */
+    @FunctionalInterface
+    public interface Listener<Q, R> {
+        /** An exception is logged, and the next changes follow. */
+        void applied(TypedChanges<Q, R> changes);
+
+        /** As {@link Changes.Listener#changedWithoutCommand}. */
+        default void changedWithoutCommand(long index) {}
+
+        /** As {@link Changes.Listener#gap}. Without an override, the subscription ends at its first gap. */
+        default void gap(long index) {}
+    }
+}

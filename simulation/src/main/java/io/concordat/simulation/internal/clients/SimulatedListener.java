@@ -1,0 +1,97 @@
+package io.concordat.simulation.internal.clients;
+
+import io.concordat.api.Changes;
+import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.client.ClientException;
+import io.concordat.client.ClientGroup;
+import io.concordat.client.ClusterClient;
+import io.concordat.simulation.internal.byzantine.FalseChanges;
+import io.concordat.simulation.internal.cluster.SimulatedCluster;
+import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
+import io.concordat.simulation.internal.invariants.FeedInvariants;
+import io.concordat.simulation.internal.invariants.Invariants;
+import io.concordat.simulation.internal.monitor.PaddedCommands;
+import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Follows the changes of a group on a client machine. It stores its last index, which outlasts crashes. */
+final class SimulatedListener implements Changes.Listener {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final SimulatedCluster cluster;
+    private final int machine;
+    private final Invariants invariants;
+    private long last;
+
+    SimulatedListener(SimulatedCluster cluster, int machine, Invariants invariants) {
+        this.cluster = cluster;
+        this.machine = machine;
+        this.invariants = invariants;
+    }
+
+    long last() {
+        return last;
+    }
+
+    /** Members whose files differ may refuse the client. It then listens again, as a program would. */
+    void start(ClusterClient client, Incarnation process) {
+        CompletableFuture<Void> unused = new ClientGroup("simulated", client, SECOND, SECOND)
+                .listen(last, this)
+                .ended()
+                .whenComplete((nothing, failure) -> {
+                    if (failure != null
+                            && failure.getCause() instanceof ClientException refusal
+                            && refusal.code() == FalseChanges.REFUSAL) {
+                        invariants.checks.violated("changes-arrive", "a liar has ended a subscription: " + refusal);
+                    }
+                    cluster.time.after(SECOND.toNanos(), process, Activity.WORKLOAD, () -> start(client, process));
+                });
+    }
+
+    @Override
+    public void applied(Changes batch) {
+        trace("changes", batch.index());
+        invariants.feed.delivered(
+                last,
+                batch.index(),
+                batch.changes().stream()
+                        .filter(change -> !isForService(change.command()))
+                        .map(SimulatedListener::executed)
+                        .toList());
+        last = batch.index();
+    }
+
+    @Override
+    public void gap(long index) {
+        trace("gap", index);
+        invariants.feed.gap(last, index, cluster.byzantine.any());
+        last = index;
+    }
+
+    private boolean isForService(Bytes command) {
+        return cluster.services && !command.isEmpty() && command.get(0) != 0;
+    }
+
+    /** The observed machine puts the position of a command in front of its reply. */
+    private static FeedInvariants.Executed executed(Changes.Change change) {
+        long id = PaddedCommands.id(change.command());
+        try {
+            return ByteReader.all(
+                    change.reply(),
+                    in -> new FeedInvariants.Executed(
+                            new CommandPosition(in.u64(), in.u32()), id, in.raw(in.remaining())));
+        } catch (MalformedException e) {
+            return new FeedInvariants.Executed(new CommandPosition(0, 0), id, change.reply());
+        }
+    }
+
+    private void trace(String what, long index) {
+        if (cluster.tracer.on()) {
+            cluster.tracer.line(machine, what, "up to " + index);
+        }
+    }
+}
