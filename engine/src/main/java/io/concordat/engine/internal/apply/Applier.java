@@ -200,7 +200,7 @@ public final class Applier {
         metrics = machine().metrics();
         boolean idle = samples.tick(applied)
                 && metrics.equals(before)
-                && context.parts().rests();
+                && context.parts().sleeps();
         Loop.Timer next = loop.schedule(idle ? IDLE_REFRESH_NANOS : REFRESH_NANOS, guarded(this::refresh));
         idleRefresh = idle ? next : null;
     }

@@ -51,19 +51,19 @@ public final class GroupParts {
     }
 
     /**
-     * Whether the group does less while it is idle. The first one does not: it decides changes, and a node with one
-     * group has nothing to save.
+     * Whether the group sleeps, and waits for turns. The first one only rests: it decides changes, and its own
+     * heartbeats cost no more than shared ones.
      */
-    public boolean rests() {
+    public boolean sleeps() {
         return id != 0;
     }
 
     /**
-     * The delay of a periodic task, {@code periodNanos} at most. All groups that rest choose the same moments, so a
+     * The delay of a periodic task, {@code periodNanos} at most. All groups that sleep choose the same moments, so a
      * thread wakes once for all of them, and their messages to a peer leave together.
      */
     public long untilNext(long periodNanos) {
-        return rests() ? periodNanos - Math.floorMod(node.now(), periodNanos) : periodNanos;
+        return sleeps() ? periodNanos - Math.floorMod(node.now(), periodNanos) : periodNanos;
     }
 
     public void roleChanged() {

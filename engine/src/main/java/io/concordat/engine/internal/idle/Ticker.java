@@ -64,7 +64,7 @@ public final class Ticker {
         this.owner = owner;
         this.turn = new ElectionTurn(
                 groups.turns, context.setup().protocol()::turnRule, () -> parts.loop.execute(this::check));
-        this.busyUntil = parts.node.now() + (parts.rests() ? 0 : BUSY_NANOS);
+        this.busyUntil = parts.node.now() + (parts.sleeps() ? 0 : BUSY_NANOS);
     }
 
     /** Any thread. */
@@ -117,7 +117,7 @@ public final class Ticker {
     }
 
     public void ticked(long now) {
-        long rest = rest();
+        long rest = parts.sleeps() ? rest() : 0;
         quiescence.ticked(now, rest);
         if (rest > 0 && !quiescence.hasQuiescentState() && protocol.status().leader() != 0) {
             turn.cannotSleep(now, protocol.status());
@@ -154,7 +154,7 @@ public final class Ticker {
     }
 
     private boolean mayTick() {
-        return !parts.rests() || turn.permits(parts.node.now(), protocol.status(), hasNoWork());
+        return !parts.sleeps() || turn.permits(parts.node.now(), protocol.status(), hasNoWork());
     }
 
     private boolean hasNoWork() {
@@ -162,7 +162,7 @@ public final class Ticker {
     }
 
     private long rest() {
-        long nanos = parts.rests() && parts.node.now() - busyUntil >= 0 ? protocol.idleNanos() : 0;
+        long nanos = parts.node.now() - busyUntil >= 0 ? protocol.idleNanos() : 0;
         return nanos > TICK_NANOS && untilDeadline() > nanos ? nanos : 0;
     }
 
@@ -202,7 +202,7 @@ public final class Ticker {
 
     private long busyTickNanos(int busyGroups) {
         long joined = Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS;
-        if (joined <= TICK_NANOS || !parts.rests() || turn.rule(protocol.status()) != TurnRule.TO_IDLE) {
+        if (joined <= TICK_NANOS || !parts.sleeps() || turn.rule(protocol.status()) != TurnRule.TO_IDLE) {
             return TICK_NANOS;
         }
         long untilDeadline = untilDeadline();
