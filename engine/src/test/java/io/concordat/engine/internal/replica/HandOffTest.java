@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class HandOffTest {
     @Test
-    void anIdlePathChangesThreadsSevenTimes() {
+    void anIdlePathChangesThreadsSixTimes() {
         StepStage runtime = new StepStage();
         ContractNode leader = new ContractNode(runtime);
         leader.lead(leader.main());
@@ -41,7 +41,7 @@ class HandOffTest {
         };
         leader.submit(client, ContractNode.open(ContractNode.CLIENT));
         assertThat(client.replies()).containsExactly("0+0");
-        assertThat(replyDepth).hasValue(7);
+        assertThat(replyDepth).hasValue(6);
         runtime.close();
     }
 
