@@ -76,8 +76,7 @@ public final class ReplicaHost implements AutoCloseable {
         this.heartbeats = groups.heartbeats();
         this.administration = new NodeAdministration(groups);
         this.feeds = new FeedService(groups);
-        this.space = new SpaceWatch(
-                setup.disk(), groups.node().readLoop(), setup.runtime().pool(), groups::diskSpace);
+        this.space = new SpaceWatch(setup.disk(), setup.runtime().newLoop("space"), groups::diskSpace);
     }
 
     /**

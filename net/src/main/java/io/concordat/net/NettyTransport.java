@@ -274,8 +274,10 @@ public final class NettyTransport implements Transport {
         accept(peerPort);
         accept(clientPort);
         PeerVisits visits = new PeerVisits(connector, exchange);
-        loops.every(PeerVisits.CHECK_MILLIS, () -> visits.check(port.links()));
-        loops.every(PeerVisits.CHECK_MILLIS, port::reportLinks);
+        loops.every(PeerVisits.CHECK_MILLIS, () -> {
+            visits.check(port.links());
+            port.reportLinks();
+        });
         loops.every(REPEAT_EPOCHS_MILLIS, inbox::repeat);
     }
 

@@ -197,6 +197,7 @@ final class FileFolder implements SnapshotFolder {
     static final class FreeSpace {
         private final Path directory;
         private final long reserve;
+        private volatile @Nullable FileStore store;
         private boolean shortOf;
 
         FreeSpace(Path directory, long reserve) {
@@ -209,11 +210,11 @@ final class FileFolder implements SnapshotFolder {
          * to.
          */
         boolean hasRoomFor(long bytes) throws IOException {
-            return Files.getFileStore(directory).getUsableSpace() - bytes >= reserve + reserve / 4;
+            return usable() - bytes >= reserve + reserve / 4;
         }
 
         boolean keepsHalfTheReserve(long bytes) throws IOException {
-            return Files.getFileStore(directory).getUsableSpace() - bytes >= reserve / 2;
+            return usable() - bytes >= reserve / 2;
         }
 
         /**
@@ -221,10 +222,18 @@ final class FileFolder implements SnapshotFolder {
          * time.
          */
         synchronized boolean isShort() throws IOException {
-            FileStore store = Files.getFileStore(directory);
-            long usable = store.getUsableSpace();
-            shortOf = usable < (shortOf ? reserve + reserve / 4 : reserve);
+            shortOf = usable() < (shortOf ? reserve + reserve / 4 : reserve);
             return shortOf;
+        }
+
+        /** The store is found once, because that reads the table of all mounts. */
+        private long usable() throws IOException {
+            FileStore found = store;
+            if (found == null) {
+                found = Files.getFileStore(directory);
+                store = found;
+            }
+            return found.getUsableSpace();
         }
     }
 }

@@ -4,13 +4,12 @@ import io.concordat.engine.disk.Disk;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
  * Checks periodically whether the disk has only its reserve left, and reports changes. A failing file system may
- * answer slowly, so it is asked in the pool, one request at a time.
+ * answer slowly, so it is asked on a loop that does nothing else.
  */
 public final class SpaceWatch {
     private static final Logger LOG = Logs.of(SpaceWatch.class);
@@ -18,20 +17,20 @@ public final class SpaceWatch {
 
     private final Disk disk;
     private final Loop loop;
-    private final Executor pool;
+
     private final Consumer<Boolean> changed;
     private boolean full;
     private volatile boolean stopped;
 
-    public SpaceWatch(Disk disk, Loop loop, Executor pool, Consumer<Boolean> changed) {
+    public SpaceWatch(Disk disk, Loop loop, Consumer<Boolean> changed) {
         this.disk = disk;
         this.loop = loop;
-        this.pool = pool;
+
         this.changed = changed;
     }
 
     public void start() {
-        pool.execute(this::check);
+        loop.execute(this::check);
     }
 
     public void stop() {
@@ -42,13 +41,13 @@ public final class SpaceWatch {
         if (stopped) {
             return;
         }
+        boolean now = full;
         try {
-            boolean now = disk.shortOfSpace();
-            loop.execute(() -> checked(now));
+            now = disk.shortOfSpace();
         } catch (IOException | RuntimeException e) {
             LOG.debug("the file system does not report its free space", e);
-            loop.execute(() -> checked(full));
         }
+        checked(now);
     }
 
     private void checked(boolean now) {
@@ -63,6 +62,6 @@ public final class SpaceWatch {
                             : "Free space is above disk.reserve again. Writes are accepted.");
             changed.accept(now);
         }
-        loop.schedule(PERIOD_NANOS, this::start);
+        loop.schedule(PERIOD_NANOS, this::check);
     }
 }

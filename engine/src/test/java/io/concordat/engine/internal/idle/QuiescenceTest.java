@@ -83,6 +83,20 @@ class QuiescenceTest {
         assertThat(side.ticks()).hasSizeGreaterThan(asleep);
     }
 
+    @Test
+    void theIdleMainGroupGetsOneTickPerHeartbeatAndNeverSleeps() {
+        ScriptedProtocol main = node.main();
+        node.lead(main);
+        main.quiescent(HEARTBEAT.toNanos());
+        node.emit(main, ContractNode.apply(ContractNode.genesis(main)));
+        passHeartbeats(40);
+        int before = main.ticks().size();
+
+        passHeartbeats(10);
+
+        assertThat(main.ticks()).hasSize(before + 10);
+    }
+
     private int ticksInTheFifthSecond() {
         passHeartbeats(40);
         int before = side.ticks().size();
