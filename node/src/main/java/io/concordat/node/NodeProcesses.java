@@ -8,6 +8,7 @@ import io.concordat.node.NodeMain.LogRotation;
 import io.concordat.node.internal.directory.NodeHomes;
 import io.concordat.node.internal.process.CompilerOptions;
 import io.concordat.node.internal.process.DirectoryHolder;
+import io.concordat.node.internal.process.HugePages;
 import io.concordat.storage.Volume;
 import java.io.File;
 import java.io.IOException;
@@ -341,10 +342,12 @@ public final class NodeProcesses {
                     // Each thread that writes a long array to a file keeps a buffer as long, unless this is limited.
                     "-Djdk.nio.maxCachedBufferSize=262144",
                     // G1 would spread short-lived objects over most of the heap, which then stays resident.
-                    "-XX:MaxNewSize=" + heapBytes / 4,
+                    "-XX:MaxNewSize=" + heapBytes / 5,
                     "-XX:ReservedCodeCacheSize=96m",
                     // The events of Netty's allocator would load the flight recorder at each start.
                     "-Dio.netty.jfr.enabled=false",
+                    // It records a stack trace for one buffer in 128. Tests leave it on.
+                    "-Dio.netty.leakDetection.level=disabled",
                     // Many small collections rather than few long ones.
                     "-XX:MaxGCPauseMillis=30",
                     // The search for unused classes stopped all threads for up to 100 ms; nodes load few classes.
@@ -357,9 +360,14 @@ public final class NodeProcesses {
             // Unlike UseG1GC, this option lets the operator name another one.
             List<String> collector =
                     Runtime.version().feature() < 26 ? List.of("-XX:+AlwaysActAsServerClassMachine") : List.of();
+            // Older JVMs wake twenty times a second to update the counters of jstat.
+            List<String> sampling =
+                    Runtime.version().feature() < 24 ? List.of("-XX:PerfDataSamplingInterval=1000") : List.of();
             return Stream.of(
                             memory,
                             collector,
+                            sampling,
+                            HugePages.options(),
                             CompilerOptions.of(Runtime.getRuntime().availableProcessors()))
                     .flatMap(List::stream)
                     .toList();

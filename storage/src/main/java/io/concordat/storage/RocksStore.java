@@ -271,8 +271,13 @@ final class RocksStore implements FileLog {
 
     /** RocksDB's options for a log: mostly appended, read from the end, deleted from the front. Owns native memory. */
     static final class RocksTuning implements AutoCloseable {
-        /** Up to three are in memory, outside the heap, while the disk is slow. */
-        private static final long MEMTABLE_BYTES = 32 << 20;
+        /** Up to five are in memory, outside the heap, while the disk is slow. */
+        private static final long MEMTABLE_BYTES = 16 << 20;
+
+        /** Below the size from which malloc maps fresh pages, so that a memtable reuses the memory of the last one. */
+        private static final long MEMTABLE_BLOCK_BYTES = 256 << 10;
+
+        private static final long TABLE_BYTES = 32 << 20;
 
         private static final long WAL_BYTES = 192 << 20;
         private static final long CACHE_BYTES = 16 << 20;
@@ -301,8 +306,9 @@ final class RocksStore implements FileLog {
                     .setParanoidChecks(true)
                     .setMaxTotalWalSize(WAL_BYTES)
                     .setWriteBufferSize(MEMTABLE_BYTES)
-                    .setMaxWriteBufferNumber(3)
-                    .setTargetFileSizeBase(MEMTABLE_BYTES)
+                    .setArenaBlockSize(MEMTABLE_BLOCK_BYTES)
+                    .setMaxWriteBufferNumber(5)
+                    .setTargetFileSizeBase(TABLE_BYTES)
                     // Payloads are opaque and often compressed or encrypted already.
                     .setCompressionType(CompressionType.NO_COMPRESSION)
                     // Batches are deleted from the front, file by file: no compaction need ever copy one.
