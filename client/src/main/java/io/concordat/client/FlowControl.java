@@ -61,7 +61,10 @@ final class FlowControl {
 
     /** A session had {@code before} bytes in flight, and has only {@code left} now; returns the bytes of these. */
     long answered(long before, List<SentBundle> left) {
-        long now = left.stream().mapToLong(SentBundle::bytes).sum();
+        long now = 0;
+        for (SentBundle sent : left) {
+            now += sent.bytes();
+        }
         inFlight -= before - now;
         if (now < before && !waiting.isEmpty() && !wakingNext) {
             wakingNext = true;

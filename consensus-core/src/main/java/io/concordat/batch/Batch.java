@@ -7,6 +7,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +105,10 @@ public record Batch(
      * term, view, previous hash or state root, so that it stays the same when the batch is proposed again.
      */
     public Hash digest(GroupContext context) {
-        List<Hash> digests = bundles.stream().map(Bundle::digest).toList();
+        List<Hash> digests = new ArrayList<>(bundles.size());
+        for (Bundle bundle : bundles) {
+            digests.add(bundle.digest());
+        }
         return digest(context, index, proposedNanos, wallMillis, membership, digests);
     }
 

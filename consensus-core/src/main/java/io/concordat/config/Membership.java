@@ -35,7 +35,12 @@ public record Membership(long epoch, List<Member> members, List<Bytes> clientKey
     }
 
     public Optional<Member> member(int node) {
-        return members.stream().filter(m -> m.node() == node).findFirst();
+        for (Member member : members) {
+            if (member.node() == node) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
     }
 
     public boolean contains(int node) {

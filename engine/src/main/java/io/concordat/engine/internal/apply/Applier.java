@@ -245,9 +245,17 @@ public final class Applier {
         });
         inline.execute(
                 count,
-                guardedCheck(() -> entries.stream().allMatch(e -> machine().isFast(e.batch()))
-                        && queries.waitingAreFast(machine(), inline.fitting() - count)),
+                guardedCheck(() -> areFast(entries) && queries.waitingAreFast(machine(), inline.fitting() - count)),
                 all);
+    }
+
+    private boolean areFast(List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
+            if (!machine().isFast(entry.batch())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** An entry counts as a request too, because it has a cost without commands. */

@@ -440,7 +440,12 @@ public final class GroupMachine {
 
     private boolean isFast(Bundle bundle) {
         try {
-            return bundle.commands().stream().allMatch(user::isFast);
+            for (Bytes command : bundle.commands()) {
+                if (!user.isFast(command)) {
+                    return false;
+                }
+            }
+            return true;
         } catch (MalformedException e) {
             return true; // refused without execution
         }

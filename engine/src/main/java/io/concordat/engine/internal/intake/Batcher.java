@@ -147,7 +147,10 @@ public final class Batcher {
                 due = false;
                 deadlines.proposed(id);
             }
-            List<Bundle> bundles = batch.stream().map(Entry::bundle).toList();
+            List<Bundle> bundles = new ArrayList<>(batch.size());
+            for (Entry entry : batch) {
+                bundles.add(entry.bundle());
+            }
             long wallMillis = context.clock().wallMillis();
             progress.proposed(replica.step(new Event.Proposed(id, wallMillis, bundles)));
         }

@@ -44,7 +44,10 @@ public final class DurableProgress {
         Invariant.check(write.ioSeq() > submitted, "write %d follows write %d", write.ioSeq(), submitted);
         submitted = write.ioSeq();
         long lowest = Long.MAX_VALUE;
-        boolean moved = write.ops().stream().anyMatch(DurableProgress::movesStart);
+        boolean moved = false;
+        for (RecordOp op : write.ops()) {
+            moved |= movesStart(op);
+        }
         for (RecordOp op : write.ops()) {
             if (op instanceof RecordOp.Put put && put.key().kind() == RecordKind.BATCH) {
                 lowest = Math.min(lowest, put.key().index());

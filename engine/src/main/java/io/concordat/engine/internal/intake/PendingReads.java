@@ -54,7 +54,7 @@ public final class PendingReads {
      * Queries that waited too long are refused.
      */
     public @Nullable Long nextRound(long now) {
-        if (rounds.size() >= ROUNDS) {
+        if (queue.isEmpty() || rounds.size() >= ROUNDS) {
             return null;
         }
         expire(now);

@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -322,10 +321,12 @@ public final class LogWriter {
             }
         }
         // The logs that will end before their watermark, because a new leader has removed entries.
-        List<RecordLog> shortened = ends.entrySet().stream()
-                .filter(e -> e.getKey().slots().shorten(e.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<RecordLog> shortened = new ArrayList<>();
+        for (Map.Entry<RecordLog, LogTail> end : ends.entrySet()) {
+            if (end.getKey().slots().shorten(end.getValue())) {
+                shortened.add(end.getKey());
+            }
+        }
         if (shortened.isEmpty()) {
             if (slotSyncs == 0 && clock.monotonicNanos() - slotsWrittenAt >= SLOT_LAG_NANOS) {
                 writeSlots();
@@ -341,7 +342,7 @@ public final class LogWriter {
         if (failure != null) {
             return;
         }
-        if (!formatRaised && drain.stream().anyMatch(s -> StoredChanges.anyIn(s.write()))) {
+        if (!formatRaised && storesChange()) {
             try {
                 format.raise();
                 formatRaised = true;
@@ -355,6 +356,15 @@ public final class LogWriter {
             times.add(clock.monotonicNanos() - started);
             logSynced();
         });
+    }
+
+    private boolean storesChange() {
+        for (Submission s : drain) {
+            if (StoredChanges.anyIn(s.write())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private List<KeyValueStore.Change> changes() {
@@ -385,21 +395,27 @@ public final class LogWriter {
                 promising.add(s.log());
             }
         }
-        report(s -> !promising.contains(s.log()));
+        reportAllBut(promising);
         if (promising.isEmpty()) {
             loop.execute(this::next);
         } else {
             slotsThen(() -> {
-                report(s -> true);
+                reportAllBut(Set.of());
                 loop.execute(this::next);
             });
         }
     }
 
-    private void report(Predicate<Submission> done) {
-        List<Submission> reported = drain.stream().filter(done).toList();
-        drain = drain.stream().filter(done.negate()).toList();
-        reported.forEach(s -> s.listener().written(s.write().ioSeq()));
+    private void reportAllBut(Set<RecordLog> waiting) {
+        List<Submission> reported = new ArrayList<>(drain.size());
+        List<Submission> rest = new ArrayList<>();
+        for (Submission s : drain) {
+            (waiting.contains(s.log()) ? rest : reported).add(s);
+        }
+        drain = rest;
+        for (Submission s : reported) {
+            s.listener().written(s.write().ioSeq());
+        }
     }
 
     /** Writes the slots as they are now and continues once they are synced. */

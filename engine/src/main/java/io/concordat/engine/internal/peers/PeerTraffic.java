@@ -53,6 +53,8 @@ import org.slf4j.Logger;
 public final class PeerTraffic implements PeerOutput {
     private static final Logger LOG = Logs.of(PeerTraffic.class);
 
+    private static final int LANES = Lane.values().length;
+
     private final NodeParts node;
     private final HostSetup setup;
     private final Executor pool;
@@ -234,7 +236,7 @@ public final class PeerTraffic implements PeerOutput {
     }
 
     private static int key(int node, Lane lane) {
-        return node * Lane.values().length + lane.ordinal();
+        return node * LANES + lane.ordinal();
     }
 
     /** Logs evidence against a member: the first time, the second, fourth, eighth and so on. On the loop. */

@@ -218,6 +218,9 @@ public final class CatchUpServer {
 
     /** The index after which learners in contact need the log; {@link Long#MAX_VALUE} if there are none. */
     public long neededAfter() {
+        if (needs.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
         long now = parts.node.now();
         needs.values().removeIf(need -> now - need.at() > CONTACT_NANOS);
         return needs.values().stream().mapToLong(Need::after).min().orElse(Long.MAX_VALUE);

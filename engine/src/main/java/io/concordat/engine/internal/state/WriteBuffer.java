@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // an entry that is the stored one was not written
 final class WriteBuffer {
+    private static final int RECENT = 128;
+
     private final TreeState base;
     /** Of the keys that the tree has, by their paths, which compare faster than keys and have the same order. */
     private final TreeMap<Long, Write> stored = new TreeMap<>();
 
     private final TreeMap<Bytes, Write> absent = new TreeMap<>();
     private final List<Write> sinceMark = new ArrayList<>();
-    /** A write follows a read of its key. */
-    private @Nullable Write lastStored;
+    /** By the hash of their keys. A write follows a read of its key, and a batch often has a key several times. */
+    private final @Nullable Write[] recentlyStored = new Write[RECENT];
 
     private boolean changedBeforeMark;
     private long heapBytes;
@@ -63,7 +65,8 @@ final class WriteBuffer {
     }
 
     private Write find(Bytes key) {
-        Write last = lastStored;
+        int slot = key.hashCode() & (RECENT - 1);
+        Write last = recentlyStored[slot];
         if (last != null && last.original != null && Entries.compare(last.original, key) == 0) {
             return last;
         }
@@ -73,7 +76,7 @@ final class WriteBuffer {
             return known == null ? new Write(path, null) : known;
         }
         Write found = known == null ? new Write(path, base.top.at(path)) : known;
-        lastStored = found;
+        recentlyStored[slot] = found;
         return found;
     }
 
