@@ -149,9 +149,9 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Whether the log was synced some time ago, and the slots were written since. Only then can damage to the last records be
-     * detected: a bit that flips before the watermark follows the log is outside the budget of faults. That takes
-     * milliseconds, or as long as the process is paused.
+     * Whether the log was synced some time ago, and the slots were written since. Only then can damage to the
+     * last records be detected: a bit that flips before the watermark follows the log is outside the budget of faults.
+     * That takes milliseconds, or as long as the process is paused.
      */
     public boolean settled() {
         return contents.unsynced() == 0
