@@ -229,7 +229,9 @@ class FormingTest {
 
     @Test
     void mistakesAreRefusedBeforeAnythingIsWritten() throws Exception {
-        refused(member("a").self("z"), "this node is called 'z', and no peer is; expected: one of [a, b, c]");
+        refused(
+                member("a").self("z"),
+                "this node is called 'z', but no peer has that name; expected: one of [a, b, c]");
         refused(member("a").self("a=127.0.0.1:" + (port + 40)), "the name 'a' stands for");
         refused(member("a").peers("a=h:7400,b=h:7401"), "would share a port");
         refused(member("a").peers("a=h:7400,h:7500"), "has no name");
