@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -30,11 +31,23 @@ final class ClientThreads implements HostRuntime {
             1,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            task -> threads.create("concordat-callback", task));
+            this::callbackThread,
+            // Callbacks that were taken before the close may still need further threads.
+            (task, closed) -> callbackThread(task).start());
+    private final CallbackRelay relay = new CallbackRelay(callbacks);
     private int next;
 
+    private Thread callbackThread(Runnable task) {
+        return threads.create("concordat-callback", task);
+    }
+
     Executor callbacks() {
-        return callbacks;
+        return callback -> {
+            if (callbacks.isShutdown()) {
+                throw new RejectedExecutionException("the client is closed");
+            }
+            relay.execute(callback);
+        };
     }
 
     @Override
