@@ -21,7 +21,7 @@ class CommandMarkTest {
     private GroupMachine machine = entries.machine;
 
     @Test
-    void fromRevisionFourAChecksumTellsARetryFromAnotherCommand() {
+    void X10_fromRevisionFourAChecksumTellsARetryFromAnotherCommand() {
         openIn(4);
         run(client.commands(1, COMMAND));
 
