@@ -3,6 +3,7 @@ package io.concordat.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -12,11 +13,13 @@ import io.concordat.etcd.internal.auth.Tokens;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.state.StoreBuilder;
 import io.concordat.etcd.internal.state.StoreView;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
 import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;
 import io.concordat.etcd.internal.wire.StoredAccounts.Sender;
+import io.concordat.etcd.internal.wire.StoredAccounts.StoredRole;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
@@ -59,6 +62,20 @@ class AccountsTest {
         store = new EtcdStore().publishTo(next -> view = next);
         store.open(state);
         store.settled(index, 0);
+    }
+
+    @Test
+    void aSnapshotMayHavePermissionsThatOnlyOlderReleasesOfEtcdAccept() {
+        new StoreBuilder(state, 1 << 20, ByteString.copyFrom(new byte[Accounts.SECRET_BYTES]))
+                .role(Texts.parse(
+                        StoredRole.getDefaultInstance(),
+                        "name: 'old' permissions { range_end: 'b' } permissions { key: 'z' range_end: 'c' }"
+                                + " permissions { } permissions { key: 'k' }"));
+        open();
+        assertThat(view.accounts().permissions("old"))
+                .extracting(each ->
+                        each.getKey().toStringUtf8() + ".." + each.getRangeEnd().toStringUtf8())
+                .containsExactly("\0..b", "k..");
     }
 
     private String run(StoreCommand.Builder command) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.concordat.api.KeyedState;
 import io.concordat.etcd.internal.wire.Auth.GrantPermissionRequest;
 import io.concordat.etcd.internal.wire.Auth.GrantRoleRequest;
+import io.concordat.etcd.internal.wire.Auth.Permission;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;
 import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;
 import io.concordat.etcd.internal.wire.StoredAccounts.StoredRole;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  */
 public final class StoreBuilder {
     private static final long LARGEST_REVISION = 1L << 60;
+    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
     private final KeyedState state;
     private final long quota;
@@ -65,13 +67,23 @@ public final class StoreBuilder {
         }
     }
 
+    /** Older releases of etcd store permissions that begin at the empty key, or that cover no key at all. */
     public void role(StoredRole role) {
         change(AccountChange.newBuilder().setAddRole(role.getName()));
-        role.getPermissionsList()
+        role.getPermissionsList().stream()
+                .map(StoreBuilder::fromFirstKey)
+                .filter(each -> !each.getKey().isEmpty()
+                        && !KeyRange.of(each.getKey(), each.getRangeEnd()).isEmpty())
                 .forEach(permission -> change(AccountChange.newBuilder()
                         .setGrantPermission(GrantPermissionRequest.newBuilder()
                                 .setName(role.getName())
                                 .setPerm(permission))));
+    }
+
+    private static Permission fromFirstKey(Permission permission) {
+        return permission.getKey().isEmpty() && !permission.getRangeEnd().isEmpty()
+                ? permission.toBuilder().setKey(FIRST_KEY).build()
+                : permission;
     }
 
     /** After all roles. */
