@@ -34,11 +34,19 @@ restores() {
   CLUSTERS+=("$dir")
   "$CONCORDAT" cluster up "$dir" && within 30 curl -f "$(endpoints "$1")/health" \
     && [ "$(at "$2" get --prefix '' -w json | jq -c "$keys")" = "$(at "$(endpoints "$1")" get --prefix '' -w json | jq -c "$keys")" ] \
-    && at "$(endpoints "$1")" lease list | grep -q 'found 1 leases' && at "$(endpoints "$1")" put /new x && "$CONCORDAT" cluster down "$dir"
+    && at "$(endpoints "$1")" lease list | grep -q 'found 1 leases' && at "$(endpoints "$1")" put /new x
 }
 kill "${STARTED[1]}"
 expect "Concordat's snapshot is restored" restores ours "$NEW"
-expect "etcd's snapshot is restored" restores theirs "$OLD"
+"$CONCORDAT" cluster down "$WORK/ours" > /dev/null
+for command in "user add root:secret" "user grant-role root root" "role add shop" "role grant-permission shop --prefix read /app/" \
+  "user add shop:word" "user grant-role shop shop" "auth enable"; do
+  at "$OLD" $command > /dev/null || exit 1
+done
+ETCDCTL_USER=root:secret expect "etcd's snapshot is restored" restores theirs "$OLD"
+as_shop() { at "$(endpoints theirs)" --user shop:word "$@" 2>&1; }
+expect "a user of etcd keeps its password" grep -q changed <(as_shop get /app/2)
+expect "and gets no further right" grep -q 'permission denied' <(as_shop put /app/2 again)
 head -c -512 "$WORK/theirs.db" > "$WORK/short.db"
 "$CONCORDAT" restore "$WORK/short.db" "$WORK/short"
 expect "a snapshot that was cut short is refused" test $? = 7 -a ! -e "$WORK/short"
