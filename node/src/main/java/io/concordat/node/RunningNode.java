@@ -162,8 +162,8 @@ public final class RunningNode extends HostedNode {
         @Nullable NetworkEpochs epochs = null;
         try {
             DataDirectory data = directory.lock();
-            if (!data.fresh() && directory.epochs().known().roster().byzantine()) {
-                // A member that returns checks a quorum of signatures for each batch that it has missed.
+            if (directory.epochs().known().roster().byzantine()) {
+                // Each batch costs a quorum of signatures, and without the provider the first ones are the slowest.
                 NativeProvider.expectMany();
             }
             disk = directory.openDisk(data);

@@ -28,7 +28,7 @@ final class PrimaryMonitor {
     private static final int TIMEOUTS_OF_CALM = 5;
     private static final int TIMEOUTS_OF_SILENCE = 3;
     /** After a longer gap between two ticks, messages of the primary may still be queued. */
-    private static final long LONGEST_TICK_NANOS = 100_000_000;
+    private static final long LONGEST_TICK_NANOS = SLOWEST_CLOCK * TICK_NANOS;
     /** A connection can also be reset while its process runs. This is the time to reconnect. */
     private static final long RECONNECT_NANOS = 50_000_000;
 

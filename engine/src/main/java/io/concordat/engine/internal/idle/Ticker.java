@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
     /** A busy PBFT replica gets one {@link #TICK_NANOS} between its ticks for so many busy groups of the node. */
-    private static final int GROUPS_PER_TICK = 8;
+    private static final int GROUPS_PER_TICK = 4;
 
-    private static final int MOST_TICKS_JOINED = 5;
+    /** Its clock counts ticks, and runs no slower than this anyway. */
+    private static final int MOST_TICKS_JOINED = 16;
+
     /** Deferred writes and the retries of clients need ticks for a while after the last request. */
     private static final long BUSY_NANOS = 200_000_000;
     /** PBFT's own heartbeats also correct the drift between the members' clocks. */
