@@ -18,12 +18,12 @@ import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +49,10 @@ final class Catchup {
     private int ticksSinceBeat;
     private long executedAtBeat;
     private int sources;
-    private long askAt = Long.MIN_VALUE;
+    private long tickedAt;
     private long askPause;
+    private long pauseLeft;
+    private boolean hasAsked;
     private int fetchSources;
     private long fetchAt = Long.MIN_VALUE;
     private boolean waits;
@@ -98,6 +100,8 @@ final class Catchup {
         this.changer = changer;
         this.compaction = compaction;
         this.contact = contact;
+        // The groups of a node begin with different sources, and so use all its links.
+        this.sources = core.context.group();
     }
 
     /**
@@ -110,7 +114,12 @@ final class Catchup {
         waits = needsCheckpoint;
         if (beatAt == Long.MIN_VALUE) {
             beatAt = core.now();
+            tickedAt = core.now();
         }
+        // The answer may be queued behind those for other groups. The more of them pull, the rarer their ticks are.
+        long elapsed = core.now() - tickedAt;
+        pauseLeft = Math.max(0, pauseLeft - (pulls() ? Math.min(elapsed, PrimaryMonitor.TICK_NANOS) : elapsed));
+        tickedAt = core.now();
         Complaints complaints = changer.complaints();
         // Counted in ticks, so that a member that is short of CPU sends fewer beats.
         boolean due = ++ticksSinceBeat * PrimaryMonitor.TICK_NANOS >= core.config.beatNanos();
@@ -138,8 +147,13 @@ final class Catchup {
     /** {@code waiting}: whether requests wait. */
     boolean idle(boolean waiting) {
         return !waiting
+                && !pulls()
                 && core.view.active()
                 && core.slots.above(execution.executed(), 1).isEmpty();
+    }
+
+    private boolean pulls() {
+        return hasAsked && behind();
     }
 
     /** Whether a replica waits for the next checkpoint. */
@@ -172,20 +186,6 @@ final class Catchup {
             }
         }
         return false;
-    }
-
-    /**
-     * The highest value that {@code replicas} others reach, counting only beats that are {@code counted}; MIN_VALUE for
-     * none.
-     */
-    private long highestOf(int replicas, Predicate<Beat> counted, ToLongFunction<Beat> value) {
-        long[] values = peers.values().stream()
-                .map(peer -> peer.beat)
-                .filter(counted)
-                .mapToLong(value)
-                .sorted()
-                .toArray();
-        return values.length < replicas ? Long.MIN_VALUE : values[values.length - replicas];
     }
 
     private Beat beat(boolean asks) {
@@ -221,19 +221,22 @@ final class Catchup {
                 .filter(slot -> slot.proposal() != null)
                 .mapToLong(Slot::index)
                 .reduce(execution.executed(), Math::max);
-        long limit = highestOf(core.quorums.quorum(), beat -> beat.index() >= voted, Beat::time);
-        core.time.follow(limit, core.now());
+        Stream<Peer> counted = peers.values().stream().filter(peer -> peer.beat.index() >= voted);
+        reachedBy(core.quorums.quorum(), counted.map(peer -> peer.beat.time()))
+                .ifPresent(limit -> core.time.follow(limit, core.now()));
     }
 
     /** Proposals with a later time than a quorum accepts would wait there, each of them. */
     private void boundTime() {
-        List<Long> limits = peers.values().stream()
+        Stream<Long> limits = peers.values().stream()
                 .filter(peer -> !peer.beat.silent() && core.now() - peer.beatAt < 3 * core.config.idleBeatNanos())
-                .map(peer -> peer.beat.time() + core.now() - peer.beatAt)
-                .sorted(Comparator.reverseOrder())
-                .toList();
-        int others = core.quorums.quorum() - 1;
-        core.time.acceptable(limits.size() >= others ? limits.get(others - 1) : Long.MAX_VALUE, core.now());
+                .map(peer -> peer.beat.time() + core.now() - peer.beatAt);
+        core.time.acceptable(reachedBy(core.quorums.quorum() - 1, limits).orElse(Long.MAX_VALUE), core.now());
+    }
+
+    /** The highest value that so many {@code replicas} reach. */
+    private static Optional<Long> reachedBy(int replicas, Stream<Long> values) {
+        return values.sorted(Comparator.reverseOrder()).skip(replicas - 1L).findFirst();
     }
 
     /** The replica to ask for decided slots; 0 for none. While slots arrive, none is asked. */
@@ -255,9 +258,11 @@ final class Catchup {
         if (further.isEmpty() || execution.executed() != executedAtBeat) {
             waitForAnswer(0);
         }
-        if (core.now() < askAt || execution.congested() || core.reserve.usedUp()) {
+        hasAsked &= !further.isEmpty();
+        if (pauseLeft > 0 || execution.congested() || core.reserve.usedUp()) {
             return 0;
         }
+        hasAsked = true;
         waitForAnswer(Math.min(2 * askPause, core.config.requestNanos() / 2));
         return List.copyOf(further).get(sources++ % further.size());
     }
@@ -270,13 +275,13 @@ final class Catchup {
 
     /** An answer that was under way on the last connection is lost. */
     void connected() {
-        askAt = Long.MIN_VALUE;
+        pauseLeft = 0;
     }
 
     /** An answer of a megabyte takes a while. Asking others meanwhile would only fill the links. */
     private void waitForAnswer(long nanos) {
         askPause = Math.max(nanos, core.config.requestNanos() / 8);
-        askAt = core.now() + askPause;
+        pauseLeft = askPause;
     }
 
     /** Asks one member for the batches that a view change needs. Decided slots come as DECIDED. */

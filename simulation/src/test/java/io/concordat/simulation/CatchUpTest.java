@@ -11,6 +11,7 @@ import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ class CatchUpTest {
     private static final long BYTES_PER_SECOND = 100_000;
 
     private long answers;
+    private long pulled;
 
     /** The writers fill the leader's link to each member, so a returning one gains only while they wait. */
     @ParameterizedTest
@@ -40,7 +42,7 @@ class CatchUpTest {
         away.start();
         cluster.pass(500);
         long slowed = answersIn(cluster, 2_000);
-        long took = cluster.millisUntil("it catches up", () -> applied(leader) - applied(away) <= 2);
+        long took = cluster.millisUntil("it catches up", () -> applied(leader, 0) - applied(away, 0) <= 2);
         cluster.pass(1_000);
 
         assertThat(slowed / 2.0).isBetween(1.0, usual / 5.0 * 0.6);
@@ -64,6 +66,30 @@ class CatchUpTest {
         assertThat(batchesIn(world, 2_000)).isBetween(1L, usual / 2);
     }
 
+    /** Answers for other groups fill the links for many times the pause after which one group would ask again. */
+    @Test
+    void P86_aPbftNodeThatLagsInManyGroupsGetsFewBatchesTwice() {
+        int groups = 24;
+        String command = "x".repeat(30_000);
+        CrowdedCluster cluster = new CrowdedCluster("pbft", groups, Map.of());
+        cluster.millisUntilReady();
+        Member away = cluster.member(4);
+        away.crash();
+        IntStream.range(0, 2 * groups)
+                .mapToObj(number -> cluster.submit(number % groups, command))
+                .toList()
+                .forEach(cluster::await);
+        cluster.world.network.distance(MILLI, BYTES_PER_SECOND);
+        cluster.world.network.observe((from, to, frame) -> pulled += to == away.number ? frame.length() : 0);
+
+        away.start();
+        cluster.millisUntil("it catches up", () -> IntStream.range(0, groups)
+                .allMatch(group -> applied(away, group) >= applied(cluster.member(1), group)));
+
+        long lacked = 2L * groups * command.length();
+        assertThat(pulled).isLessThan(lacked * 5 / 2);
+    }
+
     private static long batchesIn(ScriptedChanges world, long millis) {
         int leader = world.leader().number;
         long before = world.cluster.invariants.execution.applied(leader);
@@ -71,8 +97,8 @@ class CatchUpTest {
         return world.cluster.invariants.execution.applied(leader) - before;
     }
 
-    private static long applied(Member member) {
-        return member.host.metrics(0).getAppliedIndex();
+    private static long applied(Member member, int group) {
+        return member.host.metrics(group).getAppliedIndex();
     }
 
     private long answersIn(CrowdedCluster cluster, long millis) {
