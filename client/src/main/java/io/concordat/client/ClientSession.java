@@ -227,7 +227,7 @@ public final class ClientSession {
     void abandon() {
         context.loop.execute(() -> {
             if (!leave(giveUpAt())) {
-                end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the session was given up"));
+                end(new Outcome.Refused(ErrorCode.SESSION_UNKNOWN.name(), "the client has abandoned the session"));
             }
         });
     }
@@ -487,7 +487,8 @@ public final class ClientSession {
         } else if (context.now() - missingSince > context.setup.timeouts().attempt()) {
             end(new Outcome.Refused(
                     ErrorCode.SESSION_UNKNOWN.name(),
-                    "the cluster has lost commands of this session that it had answered; it runs on an older copy"));
+                    "the cluster has lost commands of this session that it had already answered, so it must have been"
+                            + " started from an older copy of its data"));
         }
     }
 
@@ -640,7 +641,9 @@ public final class ClientSession {
             window.goBack();
         }
         Outcome.Refused refused = flow.isWaiting(turn)
-                ? new Outcome.Refused(ErrorCode.BUSY.name(), "this client has too many bytes in flight")
+                ? new Outcome.Refused(
+                        ErrorCode.BUSY.name(),
+                        "this client has too many bytes in flight; wait for earlier commands to complete")
                 : refusal(ErrorCode.NO_QUORUM, "no leader accepted the command in time");
         Answer.Failure busy = lastRefusal;
         String unknown =

@@ -87,7 +87,7 @@ public record ClientSetup(
         public Timeouts {
             long least = Math.min(Math.min(attempt, firstBackoff), Math.min(longestBackoff, busyBackoff));
             if (Math.min(least, alone) <= 0 || suspicion < 0) {
-                throw new IllegalArgumentException("times must be positive");
+                throw new IllegalArgumentException("the timeouts of a client must be positive");
             }
         }
 

@@ -63,7 +63,9 @@ public final class ClusterChanges {
      */
     public static ClusterChanges through(ClusterClient client) {
         if (client.history().group() != client.context.setup.group()) {
-            throw new IllegalArgumentException("group 0 decides changes, not group " + client.context.setup.group());
+            throw new IllegalArgumentException(
+                    "changes of the cluster need a client of group 0, but this is a client of group "
+                            + client.context.setup.group());
         }
         return new ClusterChanges(client, member -> {}, Map.of());
     }
@@ -220,7 +222,8 @@ public final class ClusterChanges {
                         next.lastNode() + 1, key, false, at.host(), at.peerPort(), at.clientPort(), name));
             }
             if (!known.equals(known.at(at.host(), at.peerPort(), at.clientPort()))) {
-                throw new IllegalArgumentException("node " + known.node() + " has this key, and another address");
+                throw new IllegalArgumentException(
+                        "node " + known.node() + " is already a member with this key, but it has another address");
             }
             return next;
         };
@@ -251,7 +254,8 @@ public final class ClusterChanges {
             }
             ClusterMember successor = member(next, with);
             if (successor.voter() && next.roster().member(node).isPresent()) {
-                throw new IllegalArgumentException("node " + with + " votes already; only a learner replaces a member");
+                throw new IllegalArgumentException(
+                        "node " + with + " is already a voter; only a learner can replace a member");
             }
             int meant = Succession.predecessor(next.roster(), with)
                     .map(ClusterMember::node)
@@ -413,13 +417,15 @@ public final class ClusterChanges {
         GroupDefinition known = next.group(name).orElse(null);
         if (known != null) {
             if (!known.services().containsAll(services)) {
-                throw new IllegalArgumentException("the group '" + name + "' exists without some of " + services);
+                throw new IllegalArgumentException(
+                        "the group '" + name + "' already exists, but lacks some of the services " + services);
             }
             return next;
         }
         if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
             throw new IllegalArgumentException(
-                    "'" + name + "' cannot be the name of a group; it has up to 64 letters, digits, . _ -");
+                    "'" + name + "' cannot be the name of a group; a name has up to 64 letters, digits, dots,"
+                            + " underscores and hyphens");
         }
         int id = 1 + next.groups().stream().mapToInt(GroupDefinition::id).max().orElse(0);
         List<String> mounted = services.stream().distinct().toList();

@@ -258,7 +258,7 @@ public final class ClusterClient implements AutoCloseable {
     private void mustKnow(int node) {
         if (!allMembers().contains(node)
                 && !anyEpochSince(0, roster -> roster.member(node).isPresent())) {
-            throw new IllegalArgumentException("node " + node + " is none of " + allMembers());
+            throw new IllegalArgumentException("node " + node + " is not among the members " + allMembers());
         }
     }
 

@@ -293,13 +293,14 @@ final class Messages {
             long first = in.getFirstNumber();
             if (in.getKind() != 0) {
                 if (first < 0 || first == Long.MAX_VALUE) {
-                    throw new MalformedException("an answer with number " + Long.toUnsignedString(first));
+                    throw new MalformedException("an answer has the impossible number " + Long.toUnsignedString(first));
                 }
                 long timeToLive = payload.length() == Long.BYTES ? payload.u64(0) : 0;
                 return new Control(session, in.getKind(), first, timeToLive, failure);
             }
             if (first < 1 || first > Long.MAX_VALUE - limits.bundleCommands()) {
-                throw new MalformedException("replies from number " + Long.toUnsignedString(first));
+                throw new MalformedException(
+                        "replies begin with the impossible number " + Long.toUnsignedString(first));
             }
             if (!failure.none()) {
                 return new Results(session, first, List.of(), failure);

@@ -112,7 +112,8 @@ final class RunningChange {
         if (certain != null) {
             result.completeExceptionally(new ClientException(
                     ErrorCode.TIMEOUT,
-                    "epoch " + certain.epoch() + " is decided, but was not seen in force. Keep all members running: "
+                    "epoch " + certain.epoch() + " is decided, but the members have not been seen to enter it."
+                            + " Keep all members running: "
                             + ClientException.of(cause).reason()));
         } else if (submitted.stream().anyMatch(each -> each.epoch() > client.epoch())) {
             result.completeExceptionally(new ClientException(
@@ -189,7 +190,7 @@ final class RunningChange {
         }
         if (isAdmin(present) && !isAdmin(next)) {
             throw new ClientException(
-                    ErrorCode.USAGE, "an administrator cannot revoke its own key; connect as another one");
+                    ErrorCode.USAGE, "an administrator cannot revoke its own key; connect as another administrator");
         }
         if (present.epoch() > 0) {
             return;
@@ -332,11 +333,13 @@ final class RunningChange {
                             context.setup.cluster(),
                             survey.roster(),
                             client.known().verifier())) {
-                throw new ClientException(ErrorCode.BAD_SIGNATURE, "its statement does not have its signature");
+                throw new ClientException(
+                        ErrorCode.BAD_SIGNATURE, "its statement that it is ready has a wrong signature");
             }
             return ready;
         } catch (MalformedException e) {
-            throw new ClientException(ErrorCode.MALFORMED, "its statement cannot be read: " + e.getMessage());
+            throw new ClientException(
+                    ErrorCode.MALFORMED, "its statement that it is ready cannot be read: " + e.getMessage());
         }
     }
 

@@ -84,7 +84,7 @@ record Survey(
         try {
             NodeReport report = NodeReport.decode(new ByteReader(payload));
             if (report.node() != node) {
-                throw new MalformedException("it is that of node " + report.node());
+                throw new MalformedException("the report belongs to node " + report.node());
             }
             return report;
         } catch (MalformedException e) {
@@ -121,7 +121,8 @@ record Survey(
         if (!common.roster().membership(0).equals(roster().membership(0))
                 || !common.roster().protocol().equals(roster().protocol())) {
             throw new ClientException(
-                    ErrorCode.WRONG_CONFIGURATION, "the nodes have other members than this client's cluster.toml");
+                    ErrorCode.WRONG_CONFIGURATION,
+                    "the members that the nodes report differ from those in this client's cluster.toml");
         }
         return common.withRoster(new Roster(
                 roster().protocol(),
@@ -165,7 +166,7 @@ record Survey(
     ClientException tooFewReports() {
         return new ClientException(
                 agreedRefusal(failures, roster(), ErrorCode.NO_QUORUM),
-                "too few members report" + listed(failures, history));
+                "too few members have reported their state" + listed(failures, history));
     }
 
     static ErrorCode agreedRefusal(Map<Integer, ClientException> failures, Roster roster, ErrorCode otherwise) {

@@ -405,7 +405,7 @@ class ClusterChangesTest {
     void mistakesAreRefusedWithTheirReason() {
         assertFails(changes.remove(9, TIMEOUT), SOON, ErrorCode.NO_SUCH_NODE, "[1, 2, 3, 4]");
         assertFails(changes.rotateKey(9, TIMEOUT), SOON, ErrorCode.NO_SUCH_NODE, "[1, 2, 3, 4]");
-        assertFails(changes.replace(1, 2, TIMEOUT), SOON, ErrorCode.USAGE, "votes already");
+        assertFails(changes.replace(1, 2, TIMEOUT), SOON, ErrorCode.USAGE, "is already a voter");
         assertFails(changes.revokeClient(ChangingNodes.ADMIN, TIMEOUT), SOON, ErrorCode.USAGE, "no administrator");
         done(changes.addClient(new EnrolledClient("second", signer(101).publicKey(), true), TIMEOUT), SOON);
         assertFails(changes.revokeClient(ChangingNodes.ADMIN, TIMEOUT), SOON, ErrorCode.USAGE, "its own key");

@@ -196,7 +196,8 @@ public final class TestCluster implements AutoCloseable {
     public synchronized Node node(int member) {
         Node node = running.get(member);
         if (node == null) {
-            throw new IllegalArgumentException("member " + member + " does not run; running are " + running.keySet());
+            throw new IllegalArgumentException(
+                    "member " + member + " is not running; the running members are " + running.keySet());
         }
         return node;
     }
@@ -298,7 +299,8 @@ public final class TestCluster implements AutoCloseable {
             }
             Thread.sleep(5);
         }
-        throw new IllegalStateException("no leader within " + ELECTION + "; running are " + running.keySet());
+        throw new IllegalStateException("no leader was elected within " + ELECTION.toSeconds()
+                + " s; the running members are " + running.keySet());
     }
 
     /**

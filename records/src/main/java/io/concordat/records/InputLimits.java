@@ -123,7 +123,7 @@ final class InputLimits {
             }
             if (decimalParts > 0
                     && (major > CBORConstants.MAJOR_TYPE_BYTES || info == CBORConstants.SUFFIX_INDEFINITE)) {
-                throw new IOException("a decimal whose parts are not integers");
+                throw new IOException("the parts of a decimal number are not integers");
             }
             decimalParts = decimalTag && major == CBORConstants.MAJOR_TYPE_ARRAY ? 2 : Math.max(0, decimalParts - 1);
             decimalTag = false;

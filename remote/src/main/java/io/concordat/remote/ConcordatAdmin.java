@@ -399,7 +399,8 @@ public final class ConcordatAdmin implements AutoCloseable {
         settings.forEach((key, value) -> {
             ConfigKey known = requireAgreed(key);
             if (ConfigKeys.OUTSIDE_SETTINGS.contains(key)) {
-                throw new ClientException(ErrorCode.USAGE, key + " is changed by itself, not with other keys");
+                throw new ClientException(
+                        ErrorCode.USAGE, key + " must be changed alone, not together with other settings");
             }
             checked(() -> known.portable(value));
         });
@@ -438,7 +439,8 @@ public final class ConcordatAdmin implements AutoCloseable {
 
     private static void requireKept(String key, List<String> present, List<String> wanted) {
         if (!wanted.containsAll(present)) {
-            throw new ClientException(ErrorCode.USAGE, key + " can only be added; the value must keep " + present);
+            throw new ClientException(
+                    ErrorCode.USAGE, key + " can only be extended; the new value must still contain " + present);
         }
     }
 

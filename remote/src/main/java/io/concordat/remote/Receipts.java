@@ -86,7 +86,8 @@ public final class Receipts {
             Receipt receipt = recorder.receipt.get();
             if (receipt == null) {
                 throw new IllegalStateException(
-                        "the call has submitted no command to the group that it got, and queries have no receipts");
+                        "the function has submitted no command to the group that was passed to it. Only commands have"
+                                + " receipts; queries have none");
             }
             return new Proved<>(result, receipt);
         });

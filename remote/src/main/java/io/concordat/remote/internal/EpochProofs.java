@@ -48,7 +48,7 @@ public record EpochProofs(
         long epoch = receipt.context().epoch();
         if (epoch < 0 || epoch > history.epoch()) {
             throw new MalformedException(
-                    "it is of epoch " + epoch + ", and the newest known one is " + history.epoch());
+                    "it belongs to epoch " + epoch + ", and the newest known one is " + history.epoch());
         }
         return ReceiptJson.of(receipt, history.roster(epoch).protocol(), certificates(epoch));
     }

@@ -94,7 +94,7 @@ public sealed interface FormingAnswer {
                 case 1 -> new Empty(in.raw(32).compact(), in.raw(32).compact(), terms(in));
                 case 2 -> formed(text(in), text(in));
                 case 3 -> new None(text(in), in.flag());
-                default -> throw new MalformedException("an answer of kind " + kind);
+                default -> throw new MalformedException("an answer has the unknown kind " + kind);
             };
         });
     }

@@ -29,7 +29,7 @@ public record Question(String from, String to, boolean last) {
         return ByteReader.all(encoded, in -> {
             int format = in.u8();
             if (format != FORMAT) {
-                throw new MalformedException("a question of format " + format);
+                throw new MalformedException("a question has the unknown format " + format);
             }
             return new Question(
                     in.sized(LONGEST_NAME).toUtf8(), in.sized(LONGEST_NAME).toUtf8(), in.flag());
