@@ -38,11 +38,10 @@ final class LogOpener {
         slots.logIsIn(setup.history(), setup.incarnation());
     }
 
-    OpenedLog unbegun(OwnIncarnations starts, boolean fresh) throws StorageException {
+    OpenedLog unbegun(OwnIncarnations starts, boolean fresh) {
         Watermark found = slots.found();
         boolean lost = found == null ? !fresh : found.stateLost() || slots.copiedWhileRunning();
         slots.start(starts, HardState.INITIAL, LogTail.EMPTY, null, lost);
-        slots.makeInheritedDurable();
         Recovery recovery = lost ? new Recovery.StateLoss("the log of the group is missing") : new Recovery.Intact();
 
         // How far earlier records reach is unknown.

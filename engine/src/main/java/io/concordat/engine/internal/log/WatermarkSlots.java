@@ -254,17 +254,13 @@ final class WatermarkSlots {
 
     /** Blocks until a slot is written and durable. */
     void writeSynced() throws StorageException {
-        makeInheritedDurable();
-        write();
-        awaitSync(this::sync);
-    }
-
-    /** Must precede the first write, which goes to the slot that may be the only durable one. Blocks. */
-    void makeInheritedDurable() throws StorageException {
         if (inherited) {
+            // The write goes to the slot that may be the only durable one.
             inherited = false;
             awaitSync(file::sync);
         }
+        write();
+        awaitSync(this::sync);
     }
 
     private static void awaitSync(Consumer<Completion> sync) throws StorageException {

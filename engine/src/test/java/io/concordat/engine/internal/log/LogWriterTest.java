@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.config.Limits;
 import io.concordat.engine.disk.Completion.Awaited;
 import io.concordat.engine.disk.InMemoryDisk;
 import io.concordat.protocol.LogWrite;
@@ -174,6 +175,20 @@ class LogWriterTest {
         LogFixture.restart(disk);
 
         assertThat(disk.asked).filteredOn(asked -> asked.startsWith("slot")).startsWith("slot sync", "slot 1 t0");
+    }
+
+    /** A group is added on a loop of the running node. */
+    @Test
+    void openingALogThatHasNotBegunWaitsForNoDisk() throws Exception {
+        LogFixture node = LogFixture.fresh(disk);
+        disk.asked.clear();
+
+        RecordLog.unbegun(
+                new RecordLog.LogSetup(disk, node.context, LogFixture.GENESIS, LogFixture.SELF, Limits.DEFAULTS),
+                node.opened.log().starts(),
+                false);
+
+        assertThat(disk.asked).isEmpty();
     }
 
     @Test
