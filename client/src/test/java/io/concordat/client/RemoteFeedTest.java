@@ -91,13 +91,18 @@ class RemoteFeedTest {
     @Test
     void anAnswerOfALaterEpochIsNotCountedByTheRuleOfTheOldOne() {
         nodes = new ChangingNodes("raft", 4);
-        nodes.handOver(next -> next.withRoster(new Roster("pbft", next.roster().members())));
-        nodes.node(1).changes = page("forged");
+        IntStream.rangeClosed(2, 4).forEach(node -> nodes.node(node).silent = true);
         listen();
         nodes.run(MOMENT);
-        assertThat(seen).isEmpty();
-        IntStream.rangeClosed(2, 3).forEach(node -> nodes.node(node).changes = page("a"));
+        nodes.handOver(next -> next.withRoster(new Roster("pbft", next.roster().members())));
+        nodes.node(1).changes = page("forged");
         nodes.run(MOMENT);
+        assertThat(seen).isEmpty();
+        for (int node = 2; node <= 3; node++) {
+            nodes.node(node).silent = false;
+            nodes.node(node).changes = page("a");
+        }
+        nodes.run(Duration.ofSeconds(3));
         assertThat(seen).containsExactly("a");
     }
 
