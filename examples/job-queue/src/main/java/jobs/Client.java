@@ -1,0 +1,20 @@
+package jobs;
+
+import io.concordat.remote.ConcordatClient;
+import java.nio.file.Path;
+
+public final class Client {
+    public static void main(String[] args) throws Exception {
+        try (ConcordatClient client = ConcordatClient.connect(Path.of(args[0]))) {
+            var queue = client.group("jobs", JobQueue.CODEC);
+            var reply = switch (args[1]) {
+                case "add" -> queue.submit(new JobQueue.Add(args[2]));
+                case "take" -> queue.submit(new JobQueue.Take());
+                case "waiting" -> queue.query(new JobQueue.Waiting());
+                case "cancel" -> queue.submit(new JobQueue.Cancel(Long.parseLong(args[2])));
+                default -> throw new IllegalArgumentException("unknown request: " + args[1]);
+            };
+            System.out.println(reply.get().jobs());
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package jobs;
+
+import io.concordat.Concordat;
+import io.concordat.api.Node;
+import java.nio.file.Path;
+
+public final class Member {
+    public static void main(String[] args) throws Exception {
+        try (Node node = Concordat.node(Path.of(args[0]))
+                .host("jobs", JobQueue::new)
+                .host("jobs", JobQueueV2::new)
+                .start()) {
+            System.out.println("member " + node.id() + " has started");
+            Thread.currentThread().join(); // until the process is ended
+        }
+    }
+}
