@@ -1,7 +1,7 @@
 /**
  * PBFT with signed messages (Castro and Liskov, OSDI'99) as a pure function: events in, effects out.
  *
- * <pre>
+ * <pre>{@code
  * client    primary (view v)      backup 1       backup 2       backup 3
  *   | request   |                    |              |              |
  *   |---------->| PRE-PREPARE        |              |              |
@@ -13,7 +13,7 @@
  * request timeout:  COMPLAINT of f+1 replicas
  *                   VIEW-CHANGE of 2f+1 replicas, with their prepared batches
  *                   NEW-VIEW of the next primary, which proposes these batches again
- * </pre>
+ * }</pre>
  *
  * <ul>
  *   <li>{@code PbftProtocol} receives every event. Begin here.

@@ -2,7 +2,7 @@
  * Raft (Ongaro and Ousterhout 2014, and Ongaro's thesis) as a pure function: {@link io.concordat.raft.RaftProtocol}
  * takes events and returns effects. It uses no clock, thread or disk of its own.
  *
- * <pre>
+ * <pre>{@code
  *   client      leader                    follower
  *     | Proposed  |                          |
  *     |---------> | Write (its own disk)     |
@@ -12,7 +12,7 @@
  *     |           | a majority has synced them: committed
  *     | <-- Apply |                          |
  *     |           | Heartbeat (commit) ----> | Apply
- * </pre>
+ * }</pre>
  *
  * <ul>
  *   <li>A batch is cut before it comes here, by {@code Batcher.nextBatch} in {@code

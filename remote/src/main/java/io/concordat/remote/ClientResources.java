@@ -167,7 +167,7 @@ final class ClientResources {
         return configuration == null ? cluster : cluster.at(configuration);
     }
 
-    /** Asks the nodes before it throws {@link ConfigRefused}, because the group may have been added. */
+    /** Asks the nodes before it throws {@code ConfigRefused}, because the group may have been added. */
     int groupNumber(String name) {
         if (present().groups().stream().noneMatch(group -> group.name().equals(name))) {
             refresh();

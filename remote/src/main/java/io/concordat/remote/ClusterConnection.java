@@ -142,7 +142,7 @@ public final class ClusterConnection implements AutoCloseable {
             }
         }
 
-        /** Throws {@link ConfigRefused} with the names of all groups if there is no such group. */
+        /** Throws {@code ConfigRefused} with the names of all groups if there is no such group. */
         public Group group(String name) {
             return clientGroup(name);
         }

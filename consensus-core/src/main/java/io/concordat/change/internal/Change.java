@@ -7,7 +7,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import java.util.List;
 
-/** The command that ends an epoch: the payload of {@link Bundle#change}. */
+/** The command that ends an epoch: the payload of {@code Bundle.change}. */
 public sealed interface Change {
     Configuration next();
 

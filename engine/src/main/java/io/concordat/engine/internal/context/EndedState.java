@@ -19,7 +19,7 @@ public record EndedState(FrozenGroup frozen, Membership membership, LogTail last
         return new SnapshotWriter.WriteJob.Metadata(0, last.hash(), membership, SnapshotSchedule.Pace.NONE);
     }
 
-    /** Throws {@link MachineFailure} if the user's machine cannot be frozen. */
+    /** Throws {@code MachineFailure} if the user's machine cannot be frozen. */
     public static EndedState of(GroupMachine machine, LogTail last) {
         return new EndedState(machine.freezeDurably(), Objects.requireNonNull(machine.membership()), last);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param restored the state from a snapshot; null with {@code carried}, and when execution begins with the first entry
  * @param carried the state in which this node has just ended the epoch before; its base is not written yet
  * @param ownMessages messages that this member has signed and may have to send again, and the bodies they refer to
- * @param firstLeader see {@link ProtocolStart#firstLeader}
+ * @param firstLeader see {@code ProtocolStart.firstLeader}
  */
 public record ReplicaStart(
         HostSetup setup,

@@ -60,7 +60,7 @@ public interface EpochHost {
     /** Called before the node stores a change or an epoch, which release 0.2 cannot read. Idempotent. */
     default void raiseFormat() throws IOException {}
 
-    /** See {@link NodeOperations#NEW_KEY}. The private key is durable when it returns. */
+    /** See {@code NodeOperations.NEW_KEY}. The private key is durable when it returns. */
     Bytes newKey() throws IOException;
 
     /**

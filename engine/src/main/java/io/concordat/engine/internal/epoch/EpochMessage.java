@@ -63,7 +63,7 @@ public sealed interface EpochMessage extends Message {
         }
     }
 
-    /** The sender has executed and synced all of {@code epoch}, and has signed its {@link Handover}. */
+    /** The sender has executed and synced all of {@code epoch}, and has signed its {@code Handover}. */
     record Ended(long epoch, Bytes signature) implements EpochMessage {
         @Override
         public Bytes body() {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** False answers to {@link EpochMessage.FetchEntries}. Not thread-safe. */
+/** False answers to {@code EpochMessage.FetchEntries}. Not thread-safe. */
 final class ForgedEntries {
     private final RandomSource random;
 
