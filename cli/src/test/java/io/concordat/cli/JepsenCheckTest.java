@@ -54,6 +54,27 @@ class JepsenCheckTest {
     }
 
     @Test
+    void findsTheModelOfEachFileAndShowsTheCycleOfAnAnomaly() throws IOException {
+        // Elle's files may lack :f.
+        String stale = file(
+                "stale",
+                """
+                {:process 0 :type :invoke :value [[:append 1 10]]} {:process 0 :type :ok :value [[:append 1 10]]}
+                {:process 1 :type :invoke :value [[:r 1 nil]]} {:process 1 :type :ok :value [[:r 1 nil]]}
+                """);
+        String stack = file("stack", "# @object atomic-stack\n[1] call add(1)\n[1] return\n");
+        Ran json = Ran.concordat("jepsen", "check", stale, stack, "-ojson").exits(7);
+        assertThat(json.objects()).extracting(line -> line.get("model")).containsExactly("list-append", "stack");
+        assertThat(json.out()).contains("\"anomaly\":\"G-single-realtime\"", "\"edge\":\"rw\"");
+
+        Ran text = Ran.concordat("jepsen", "check", stale, "--report", directory.toString())
+                .exits(7);
+        assertThat(text.err()).contains("model list-append");
+        assertThat(List.of(text.out(), Files.readString(directory.resolve("stale.html"))))
+                .allMatch(shown -> shown.contains("it returned before the next one was called"));
+    }
+
+    @Test
     void theTimeLimitIncludesReading() throws IOException {
         String file = file("long", KEYED + "\n".repeat(5_000_000));
         assertThat(check(file, "--time-limit=1ms").exits(9).out()).contains("unknown", file, "while reading");

@@ -5,8 +5,10 @@ import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.Interpretation;
 import io.concordat.jepsen.check.Verdict;
+import io.concordat.jepsen.check.internal.Anomaly;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.Operation;
+import io.concordat.jepsen.history.Recording;
 import io.concordat.jepsen.history.internal.SafeText;
 import io.concordat.node.Json;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ final class CheckResult {
     private final Map<String, Object> fields;
     private final List<String> remarks = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+    private final List<String> cycleLines = new ArrayList<>();
     private String understood = "";
 
     CheckResult(Path file, String model, String checker) {
@@ -44,8 +47,9 @@ final class CheckResult {
                 "");
     }
 
-    void understood(Path read, String format, Interpretation interpretation) {
-        History history = interpretation.history();
+    void understood(Path read, Recording recording, Interpretation interpretation) {
+        History history = recording.history();
+        String format = recording.format();
         long ok = history.operations().stream().filter(Operation::completed).count();
         long info = history.operations().size() - ok;
         long keys = interpretation.keys();
@@ -53,6 +57,8 @@ final class CheckResult {
         fields.putAll(Json.object(
                 "operations",
                 history.invocations(),
+                "model",
+                interpretation.modelName(),
                 "read",
                 read.toString(),
                 "format",
@@ -73,9 +79,10 @@ final class CheckResult {
                 info));
         understood = String.format(
                 Locale.ROOT,
-                "%s: %s, %d %s%s, initial state %s, nil means %s; %d ok, %d fail, %d info",
+                "%s: %s, model %s, %d %s%s, initial state %s, nil means %s; %d ok, %d fail, %d info",
                 read,
                 format,
+                interpretation.modelName(),
                 keys,
                 keys == 1 ? "key" : "keys",
                 interpretation.independent() ? " in [key value] pairs" : "",
@@ -90,6 +97,22 @@ final class CheckResult {
         fields.put("valid", valid(judgement));
         fields.put("engine", String.join("+", judgement.engines()));
         reason(why(judgement));
+    }
+
+    void anomaly(Anomaly anomaly) {
+        fields.put("anomaly", anomaly.name());
+        List<Map<String, Object>> cycle = new ArrayList<>();
+        for (Anomaly.Dependency step : anomaly.cycle()) {
+            String transaction = printable(step.transaction().describe());
+            cycle.add(Json.object(
+                    "operation", transaction, "edge", step.relation().word(), "because", step.reason()));
+            cycleLines.add("    " + transaction + "\n      " + step.relation().word() + ": " + step.reason());
+        }
+        if (!cycle.isEmpty()) {
+            fields.put("cycle", cycle);
+            cycleLines.add(
+                    0, "  " + anomaly.name() + ": each transaction must precede the next, and the last the first");
+        }
     }
 
     void secondOpinion(Judgement byKnossos) {
@@ -120,7 +143,12 @@ final class CheckResult {
                 fields.get("operations"),
                 nanos / 1e9,
                 SafeText.escaped(file.toString()));
-        output.result(fields, fields.containsKey("reason") ? line + "\n  " + fields.get("reason") : line);
+        if (!cycleLines.isEmpty()) {
+            line += "\n" + String.join("\n", cycleLines);
+        } else if (fields.containsKey("reason")) {
+            line += "\n  " + fields.get("reason");
+        }
+        output.result(fields, line);
         if (!output.json() && !understood.isEmpty()) {
             Output.say(printable(understood));
         }
@@ -145,7 +173,8 @@ final class CheckResult {
                     + (invalid.reason().isEmpty() ? "" : "; " + invalid.reason());
         }
         return verdict instanceof Verdict.Unknown unknown
-                ? unknown.cause() + ", at event " + unknown.position() + " in " + unknown.engine()
+                ? unknown.cause()
+                        + (unknown.position() > 0 ? ", at event " + unknown.position() + " in " + unknown.engine() : "")
                 : "";
     }
 }

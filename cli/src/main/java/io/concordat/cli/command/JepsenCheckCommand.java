@@ -15,9 +15,12 @@ import io.concordat.jepsen.check.Interpretation;
 import io.concordat.jepsen.check.Knossos;
 import io.concordat.jepsen.check.Knossos.KnossosMissingException;
 import io.concordat.jepsen.check.Knossos.NotExpressibleException;
+import io.concordat.jepsen.check.Problem;
 import io.concordat.jepsen.check.SearchBudget;
 import io.concordat.jepsen.check.ViolationPage;
 import io.concordat.jepsen.check.Window;
+import io.concordat.jepsen.check.internal.Anomalies;
+import io.concordat.jepsen.check.internal.Anomaly;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryFile;
 import io.concordat.jepsen.history.Recording;
@@ -49,7 +52,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  concordat jepsen check store/latest --model cas-register",
+            "  concordat jepsen check store/latest",
             "  concordat jepsen check *.edn.gz --model counter --time-limit 10s -o json",
             "",
             "Exit status: 0 all valid, 7 one invalid, else 2 one refused, else 9 one undecided within the limits."
@@ -89,20 +92,23 @@ public final class JepsenCheckCommand extends ResultCommand {
             description = "A run's directory, or EDN, JSON, log lines or call lines; may be .gz; - for stdin.")
     private List<Path> files = List.of();
 
-    @Option(names = "--model", required = true, paramLabel = "MODEL", description = "What the object is.")
-    private String model = "";
+    @Option(
+            names = "--model",
+            paramLabel = "MODEL",
+            description = "What the object is. Default: found from the operations.")
+    private @Nullable String model;
 
     @Option(
             names = "--initial",
             paramLabel = "EDN",
-            description = "The initial state. Registers: nil with [key value] pairs and in log lines, else 0.")
+            description = "The initial state. Default for registers: nil, or 0 if the first operations see 0.")
     private @Nullable String initial;
 
     @Option(
             names = "--nil",
             paramLabel = "any|absent",
-            description = "What a result of nil means: any value, or that nothing is stored (default in log lines"
-                    + " without keys).")
+            description = "What a result of nil means: any value, or that nothing is stored. Default: absent, except"
+                    + " for a register that is never seen empty at its start.")
     private @Nullable Nil nil;
 
     @Option(
@@ -117,7 +123,8 @@ public final class JepsenCheckCommand extends ResultCommand {
     @Option(
             names = "--checker",
             paramLabel = "native|knossos|both",
-            description = "Which checker judges (default native); both must agree.")
+            description = "Which checker judges (default native). With both, the native verdict counts, and Knossos"
+                    + " must not contradict it.")
     private CheckerChoice checker = CheckerChoice.NATIVE;
 
     @Mixin
@@ -130,7 +137,7 @@ public final class JepsenCheckCommand extends ResultCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (!Models.NAMES.contains(model)) {
+        if (model != null && !Models.NAMES.contains(model)) {
             throw CommandFailed.usage("there is no model '" + model + "'", String.join(", ", Models.NAMES));
         }
         int worst = 0;
@@ -146,7 +153,10 @@ public final class JepsenCheckCommand extends ResultCommand {
 
     private int checkOrRefuse(Path file) throws InterruptedException {
         long began = System.nanoTime();
-        CheckResult result = new CheckResult(file, model, checker.name().toLowerCase(Locale.ROOT));
+        CheckResult result = new CheckResult(
+                file,
+                Objects.requireNonNullElse(model, "unknown"),
+                checker.name().toLowerCase(Locale.ROOT));
         try {
             return check(file, result, began);
         } catch (InterruptedIOException e) {
@@ -157,7 +167,10 @@ public final class JepsenCheckCommand extends ResultCommand {
         } catch (NotExpressibleException | KnossosMissingException e) {
             return refuse(file, e.getMessage(), "--checker native for such a history");
         } catch (MalformedHistoryException e) {
-            return refuse(file, e.getMessage(), "a history of the model " + model);
+            return refuse(
+                    file,
+                    e.getMessage(),
+                    model == null ? "a history of a known model" : "a history of the model " + model);
         } catch (NoSuchFileException e) {
             return refuse(
                     file,
@@ -178,31 +191,42 @@ public final class JepsenCheckCommand extends ResultCommand {
     private Interpretation read(Path path, CheckResult result) throws IOException {
         Path file = HistoryFile.locate(path);
         Recording recording = HistoryFile.load(file, limit);
-        Interpretation read = Interpretation.builder(recording, model)
+        Interpretation read = (model == null
+                        ? Interpretation.builder(recording)
+                        : Interpretation.builder(recording, model))
                 .initial(initial)
                 .independent(independent == Independent.AUTO ? null : independent == Independent.YES)
                 .nilIsAbsent(nil == null ? null : nil == Nil.ABSENT)
                 .build();
-        result.understood(file, recording.format(), read);
+        result.understood(file, recording, read);
         return read;
     }
 
-    private int check(Path file, CheckResult result, long began) throws IOException, InterruptedException {
+    private int check(Path file, CheckResult result, long start) throws IOException, InterruptedException {
         Interpretation read = read(file, result);
-        Duration left = limit.minusNanos(System.nanoTime() - began);
+        Duration left = limit.minusNanos(System.nanoTime() - start);
+        long began = start;
         Judgement byKnossos = null;
         if (checker != CheckerChoice.NATIVE) {
             Knossos.requireModel(read.model());
-            byKnossos = knossos.load(output).analyze(read.model(), read.history(), left.toMillis());
+            long beforeLoading = System.nanoTime();
+            Knossos loaded = knossos.load(output);
+            began += System.nanoTime() - beforeLoading;
+            byKnossos = loaded.analyze(read.model(), read.history(), left.toMillis());
         }
         SearchBudget budget = SearchBudget.of(left.toNanos());
         Judgement judgement = checker == CheckerChoice.KNOSSOS && byKnossos != null ? byKnossos : read.judge(budget);
         result.judged(judgement);
+        Optional<Anomaly> anomaly = anomaly(judgement);
+        anomaly.ifPresent(result::anomaly);
         long noteNanos = NOTE_TIME.toNanos() + System.nanoTime() - began;
         read.notes(judgement.validity(), budget.atMost(Long.MAX_VALUE, noteNanos))
                 .forEach(result::note);
         if (checker == CheckerChoice.BOTH && byKnossos != null) {
             result.secondOpinion(byKnossos);
+            if (byKnossos.validity() == Validity.UNKNOWN && judgement.validity() != Validity.UNKNOWN) {
+                result.note("Knossos has not decided, so this is the verdict of the native checker alone");
+            }
         }
         boolean knossosSawLess = byKnossos != null
                 && byKnossos.validity() == Validity.VALID
@@ -212,7 +236,7 @@ public final class JepsenCheckCommand extends ResultCommand {
         }
         result.print(output, System.nanoTime() - began);
         if (report != null) {
-            draw(report, file, judgement);
+            draw(report, file, file + ", " + read.modelName(), judgement);
         }
         return exit(
                 file,
@@ -220,11 +244,19 @@ public final class JepsenCheckCommand extends ResultCommand {
                 byKnossos == null || knossosSawLess ? Validity.UNKNOWN : byKnossos.validity());
     }
 
+    private static Optional<Anomaly> anomaly(Judgement judgement) {
+        Judgement.Part<?> part = judgement.decisive();
+        return part == null || judgement.validity() != Validity.INVALID
+                ? Optional.empty()
+                : Anomalies.find(part.problem().model(), part.problem().operations());
+    }
+
     /** When two checkers contradict each other, one of them has a bug, and nothing is proved. */
     private int exit(Path file, Validity verdict, Validity byKnossos) {
         if (verdict != byKnossos && verdict != Validity.UNKNOWN && byKnossos != Validity.UNKNOWN) {
             String message = file + ": native says " + verdict + ", knossos says " + byKnossos;
-            return output.failed(new CommandFailed(ErrorCode.INTERNAL, CheckResult.printable(message), "one verdict"));
+            return output.failed(new CommandFailed(ErrorCode.INTERNAL, CheckResult.printable(message), "one verdict")
+                    .next("One of the checkers has a bug. Please report it, with this history."));
         }
         return switch (verdict) {
             case VALID -> 0;
@@ -234,14 +266,17 @@ public final class JepsenCheckCommand extends ResultCommand {
     }
 
     /** A page that cannot be made does not change the verdict. */
-    private void draw(Path directory, Path file, Judgement judgement) {
+    private void draw(Path directory, Path file, String title, Judgement judgement) {
         if (judgement.validity() != Validity.INVALID || judgement.decisive() == null) {
             return;
         }
         try {
-            Optional<? extends Window<?>> window =
-                    Window.find(judgement.decisive().problem(), SearchBudget.of(limit.toNanos()));
-            if (window.isEmpty()) {
+            Problem<?> problem = judgement.decisive().problem();
+            Optional<String> html = anomaly(judgement)
+                    .map(anomaly -> AnomalyPage.of(title, anomaly))
+                    .or(() -> Window.find(problem, SearchBudget.of(limit.toNanos()))
+                            .map(window -> ViolationPage.of(title, window)));
+            if (html.isEmpty()) {
                 Output.say(CheckResult.printable(file + ": no window was found within the limits"));
                 return;
             }
@@ -250,7 +285,7 @@ public final class JepsenCheckCommand extends ResultCommand {
                 OutputDirectory.fill(directory, () -> directory);
             }
             try (OutputFile out = output.open(page)) {
-                out.finish(ViolationPage.of(file + ", " + model, window.get()));
+                out.finish(html.get());
             }
             Output.say(CheckResult.printable("drawn: " + page));
         } catch (IOException | ConfigRefused | OutOfMemoryError | MalformedHistoryException e) {

@@ -24,7 +24,13 @@ public final class Checker {
     private static final int FIRST_CONFIGURATIONS = 2_000;
     private static final long FIRST_NANOS = 300_000_000;
 
-    private final List<Decider> deciders = List.of(new LockDecider(), new CounterSweep(), new RegisterZones());
+    private final List<Decider> deciders = List.of(
+            new LockDecider(),
+            new CounterSweep(),
+            new RegisterZones(),
+            new QueueDecider(),
+            new TransactionDecider(),
+            new BankDecider());
     private final SearchAlgorithm frontier = new FrontierSearch();
     private final List<SearchAlgorithm> engines = List.of(frontier, new TreeSearch());
 

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** Recognizes and splits the {@code [key value]} pairs of jepsen.independent. In a file they are plain vectors. */
 final class IndependentKeys {
     /** Operations without an argument, for which {@code [key nil]} has no other meaning. */
-    private static final Set<String> QUERIES = Set.of("read", "get", "peek", "deq", "dequeue", "pop");
+    private static final Set<String> QUERIES = Set.of("read", "get", "peek", "deq", "dequeue", "pop", "drain");
+
+    /** The models whose values are vectors of steps. */
+    static final Set<String> TRANSACTIONS = Set.of("multi-register", "rw-register", "list-append");
 
     private IndependentKeys() {}
 
@@ -40,7 +43,7 @@ final class IndependentKeys {
             return false;
         }
         Object value = o.element(o.argument(), 1);
-        if (model.equals("multi-register")) {
+        if (TRANSACTIONS.contains(model)) {
             // A transaction of two steps is a pair, too.
             return value instanceof List<?> steps && steps.stream().allMatch(step -> step instanceof List<?>);
         }

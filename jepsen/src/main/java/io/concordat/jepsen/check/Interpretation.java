@@ -9,30 +9,39 @@ import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Recording;
+import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.DrainedQueue;
+import io.concordat.jepsen.model.internal.MicroOperation;
+import io.concordat.jepsen.model.internal.Transactions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A recording as a model reads it. A file does not say whether its pairs are keys, which state it begins in, or what a
- * result of nil means. This class chooses as {@code concordat jepsen check} does. Immutable.
+ * result of nil means. This class chooses as {@code concordat jepsen check} does: from the events, whatever the format
+ * of the file. Immutable.
  */
 public final class Interpretation {
-    private static final Set<String> REGISTERS = Set.of("register", "cas-register", "multi-register");
+    private static final Set<String> REGISTERS = Set.of("register", "cas-register", "multi-register", "rw-register");
     private static final Set<String> LOCKS = Set.of("mutex", "owner-mutex", "rw-lock");
 
     private final Builder choices;
+    private final String name;
     private final boolean independent;
     private final boolean nilIsAbsent;
-    private final boolean beginsEmpty;
+    private final boolean startMatters;
+    private final @Nullable String initial;
     private final boolean valuesInResults;
     private final boolean readsNil;
     private final History history;
@@ -41,12 +50,12 @@ public final class Interpretation {
     /** The choices that replace defaults. Null restores a default. */
     public static final class Builder {
         private final Recording recording;
-        private final String model;
+        private final @Nullable String model;
         private @Nullable String initial;
         private @Nullable Boolean independent;
         private @Nullable Boolean nilIsAbsent;
 
-        private Builder(Recording recording, String model) {
+        private Builder(Recording recording, @Nullable String model) {
             this.recording = recording;
             this.model = model;
         }
@@ -87,39 +96,54 @@ public final class Interpretation {
         return new Builder(recording, model);
     }
 
+    /** Finds the model from the operations. {@link Builder#build} throws when none fits, or more than one. */
+    public static Builder builder(Recording recording) {
+        return new Builder(recording, null);
+    }
+
     private Interpretation(Builder choices) {
         this.choices = choices;
         History written = choices.recording.history();
-        independent = choices.independent == null
-                ? IndependentKeys.detect(choices.recording, choices.model)
-                : choices.independent;
-        // Pairs and transactions are read alike in all files of a run, and as Jepsen reads them.
-        boolean single = !independent && !choices.model.equals("multi-register");
-        boolean log = single && written.notation() == Notation.LOG;
-        nilIsAbsent = choices.nilIsAbsent == null ? log : choices.nilIsAbsent;
-        beginsEmpty = hasDefaultRegister(choices) && (independent || log || (single && nilIsAbsent));
-        model = Models.named(choices.model, Notation.EDN, beginsEmpty ? "nil" : choices.initial);
+        name = choices.model == null
+                ? ModelChoice.of(choices.recording, choices.independent, choices.initial != null)
+                : choices.model;
+        independent =
+                choices.independent == null ? IndependentKeys.detect(choices.recording, name) : choices.independent;
         List<Operation> operations = independent
                 ? written.operations().stream().map(IndependentKeys::split).toList()
                 : written.operations();
-        Results results = new Results(choices.recording, operations, choices.model, nilIsAbsent);
-        boolean register = model instanceof Register;
-        valuesInResults = register && WrittenValues.areInResults(operations, model.initial());
+        boolean usualNil = true;
+        if (REGISTERS.contains(name)) {
+            boolean transactions = IndependentKeys.TRANSACTIONS.contains(name);
+            RegisterStart start = new RegisterStart(operations, transactions);
+            // Jepsen's tests with keys, and those of Elle, use every key for the first time.
+            boolean zero = start.suggestsZero() && !independent && !name.equals("rw-register");
+            initial = Objects.requireNonNullElse(choices.initial, zero ? "0" : "nil");
+            startMatters = choices.initial == null && start.matters();
+            boolean logWithInitial = choices.initial != null && written.notation() == Notation.LOG;
+            usualNil = (initial.strip().equals("nil") && (transactions || start.seesNil()))
+                    || (logWithInitial && !transactions && !independent);
+        } else {
+            initial = choices.initial;
+            startMatters = false;
+        }
+        nilIsAbsent = choices.nilIsAbsent == null ? usualNil : choices.nilIsAbsent;
+        Model<?> named = Models.named(name, Notation.EDN, initial);
+        Results results = new Results(choices.recording, operations, name, nilIsAbsent);
+        boolean register = named instanceof Register;
+        valuesInResults = register && WrittenValues.areInResults(operations, named.initial());
         readsNil = operations.stream().anyMatch(results::readsNil);
-        history = new History(
-                operations.stream()
-                        .map(o ->
-                                valuesInResults || (register && o.argument() == null) ? WrittenValues.fromResult(o) : o)
-                        .map(results::translate)
-                        .toList(),
-                written.invocations(),
-                written.failed(),
-                written.notation());
+        List<Operation> translated = operations.stream()
+                .map(o -> valuesInResults || (register && o.argument() == null) ? WrittenValues.fromResult(o) : o)
+                .map(results::translate)
+                .toList();
+        if (named instanceof QueueOrStack queue && translated.stream().anyMatch(DrainedQueue::isDrain)) {
+            named = new DrainedQueue(queue);
+            translated = DrainedQueue.expand(translated);
+        }
+        model = named;
+        history = new History(translated, written.invocations(), written.failed(), written.notation());
         rejectUnknownOperations(model, history);
-    }
-
-    private static boolean hasDefaultRegister(Builder choices) {
-        return choices.initial == null && REGISTERS.contains(choices.model);
     }
 
     /** Otherwise a wrong model could refute the history before the search reaches an operation that it lacks. */
@@ -132,12 +156,18 @@ public final class Interpretation {
         }
     }
 
+    /** The operations as the model reads them. A drain has become the removals that it consists of. */
     public History history() {
         return history;
     }
 
     public Model<?> model() {
         return model;
+    }
+
+    /** One of {@link Models#NAMES}: the one that was given, or else the one that was found. */
+    public String modelName() {
+        return name;
     }
 
     /** Whether values were split as {@code [key value]} pairs. */
@@ -151,6 +181,12 @@ public final class Interpretation {
 
     /** How many objects were called; 1 for a history without keys. */
     public long keys() {
+        if (model instanceof Transactions && !independent) {
+            return history.operations().stream()
+                    .flatMap(o -> MicroOperation.of(o).stream().map(MicroOperation::key))
+                    .distinct()
+                    .count();
+        }
         return IndependentKeys.calls(choices.recording)
                 .map(o -> independent ? IndependentKeys.key(o) : o.key())
                 .distinct()
@@ -159,11 +195,10 @@ public final class Interpretation {
 
     /** The initial state of every key, as text. An empty register is "nil". */
     public String initial() {
-        if (choices.initial != null) {
-            return choices.initial;
+        if (initial != null) {
+            return initial;
         }
-        return switch (choices.model) {
-            case "register", "cas-register", "multi-register" -> beginsEmpty ? "nil" : "0";
+        return switch (name) {
             case "kv", "set" -> Edn.write(model.initial());
             case "limiter" -> "{:burst 1 :per-token-nanos 0}";
             default -> describeInitial(model);
@@ -181,7 +216,8 @@ public final class Interpretation {
 
     /**
      * What a reader of the verdict should know: that the history shows nothing, that it is out of order, or that
-     * another default changes the verdict. It is checked again under each default that can matter, within the budget.
+     * an assumption decides the verdict. It is checked again under each assumption that can matter, within the budget.
+     * No note offers a start other than nil and 0, since any first read can be excused by starting with its value.
      */
     public List<String> notes(Validity verdict, SearchBudget budget) {
         if (history.operations().stream().noneMatch(Operation::completed)) {
@@ -193,29 +229,6 @@ public final class Interpretation {
         if (verdict == Validity.UNKNOWN) {
             return List.of();
         }
-        Map<String, Builder> alternatives = new LinkedHashMap<>();
-        if (hasDefaultRegister(choices)) {
-            for (String other : InitialValues.alternatives(history, beginsEmpty, verdict)) {
-                alternatives.put(
-                        "the initial value " + initial() + ": with --initial " + other,
-                        choices.copy().initial(other));
-            }
-        }
-        if (otherNilCanChange(verdict)) {
-            String option = nilIsAbsent ? "--nil any" : "--nil absent";
-            Builder other = choices.copy().nilIsAbsent(!nilIsAbsent);
-            if (choices.model.equals("multi-register") && choices.initial == null && !beginsEmpty) {
-                // From 0, even a read before the first write would be refuted.
-                option += " --initial nil";
-                other.initial("nil");
-            }
-            alternatives.put("what a read of nil means: with " + option, other);
-        }
-        if (pairsMayBeOwners()) {
-            alternatives.put(
-                    "reading values as [key owner]: with --independent no",
-                    choices.copy().independent(false));
-        }
         List<String> notes = new ArrayList<>();
         if (valuesInResults) {
             notes.add("written values were taken from the results, as in Knossos: no read returns one from a call");
@@ -224,19 +237,67 @@ public final class Interpretation {
             notes.addAll(RecordingMistakes.in(history.operations(), failed(), model.initial(), valuesInResults));
         }
         if (TimeOrder.contradicts(history)) {
-            notes.add("the verdict follows the order of the file, which contradicts :time;"
-                    + " if the times are from one clock, sort the events by them");
+            notes.add("the verdict follows the order of the file, which contradicts :time");
         }
-        alternatives.forEach((text, other) -> {
-            Validity changed = judgeAlternative(other, budget);
-            if (changed == Validity.UNKNOWN) {
-                notes.add("the verdict may depend on " + text + " the history was not decided");
-            } else if (changed != verdict) {
-                notes.add("the verdict depends on " + text + " the history is "
-                        + changed.name().toLowerCase(Locale.ROOT));
-            }
-        });
+        if (startMatters) {
+            noteOtherStart(verdict, budget).ifPresent(notes::add);
+        }
+        if (verdict == Validity.VALID) {
+            stricterReadings().forEach((warning, stricter) -> {
+                Validity changed = judgeAlternative(stricter, budget);
+                if (changed != Validity.VALID) {
+                    notes.add(warning + " the history "
+                            + (changed == Validity.INVALID ? "is invalid" : "was not decided"));
+                }
+            });
+        }
         return List.copyOf(notes);
+    }
+
+    private Optional<String> noteOtherStart(Validity verdict, SearchBudget budget) {
+        String other = initial().equals("nil") ? "0" : "nil";
+        // Both starts are tried with the same, lenient meaning of nil. Otherwise a start of 0 would excuse lost writes.
+        boolean absent = Boolean.TRUE.equals(choices.nilIsAbsent);
+        Validity changed = judgeAlternative(again().initial(other).nilIsAbsent(absent), budget);
+        boolean refutedByNil = verdict == Validity.INVALID
+                && nilIsAbsent != absent
+                && judgeAlternative(again().nilIsAbsent(absent), budget) != Validity.INVALID;
+        if (changed == verdict || refutedByNil) {
+            return Optional.empty();
+        }
+        return Optional.of("the history does not say how a register begins, and the verdict "
+                + (changed == Validity.UNKNOWN ? "may depend" : "depends") + " on it: with --initial " + initial()
+                + " (assumed) the history is " + word(verdict) + ", with --initial " + other + " the history is "
+                + word(changed));
+    }
+
+    private static String word(Validity validity) {
+        return validity == Validity.UNKNOWN ? "undecided" : validity.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The assumptions that can hide a violation, each with the beginning of its warning. */
+    private Map<String, Builder> stricterReadings() {
+        Map<String, Builder> readings = new LinkedHashMap<>();
+        if (choices.nilIsAbsent == null && !nilIsAbsent && readsNil) {
+            readings.put(
+                    "a read of nil was accepted as a read without a result, as in Knossos. If your store answers nil"
+                            + " for \"not found\", it may have lost a write: with --nil absent",
+                    again().nilIsAbsent(true));
+        }
+        if (pairsMayBeOwners()) {
+            readings.put(
+                    "the values were read as [key owner]. If they are owners of one lock: with --independent no",
+                    again().independent(false));
+        }
+        return readings;
+    }
+
+    /** The choices that lead to this interpretation, whatever else is changed. */
+    private Builder again() {
+        return new Builder(choices.recording, name)
+                .initial(initial)
+                .independent(independent)
+                .nilIsAbsent(nilIsAbsent);
     }
 
     /** Only their calls are known. */
@@ -256,12 +317,8 @@ public final class Interpretation {
         }
     }
 
-    private boolean otherNilCanChange(Validity verdict) {
-        return choices.nilIsAbsent == null && nilIsAbsent == (verdict == Validity.INVALID) && readsNil;
-    }
-
     private boolean lacksValues() {
-        return (REGISTERS.contains(choices.model) || choices.model.equals("kv"))
+        return (REGISTERS.contains(name) || name.equals("kv"))
                 && history.operations().stream()
                         .allMatch(o -> o.argument() == null
                                 && (o.result() == null || HistoryBuilder.ABSENT.equals(o.result())));
@@ -270,7 +327,7 @@ public final class Interpretation {
     private boolean pairsMayBeOwners() {
         return choices.independent == null
                 && independent
-                && LOCKS.contains(choices.model)
+                && LOCKS.contains(name)
                 && history.operations().stream().allMatch(o -> o.argument() != null);
     }
 }

@@ -22,6 +22,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -210,6 +211,10 @@ public final class Knossos implements AutoCloseable {
                         "Knossos has no dequeue that finds the queue empty, as " + o.describe() + " does");
             }
         }
+        if (history.operations().stream().anyMatch(o -> hasNaN(o.argument()) || hasNaN(o.result()))) {
+            throw new NotExpressibleException(
+                    "Knossos cannot compare ##NaN, because in Clojure it differs from itself");
+        }
         List<Operation> operations = KnossosOperations.of(model, history.operations());
         StringBuilder text = new StringBuilder("[");
         try {
@@ -218,6 +223,15 @@ public final class Knossos implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         return text.append(']').toString();
+    }
+
+    private static boolean hasNaN(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return hasNaN(map.keySet()) || hasNaN(map.values());
+        }
+        return value instanceof Collection<?> all
+                ? all.stream().anyMatch(Knossos::hasNaN)
+                : value instanceof Double number && number.isNaN();
     }
 
     /** The function that makes Knossos' model, and its arguments. It is read as data, never evaluated. */
@@ -235,7 +249,8 @@ public final class Knossos implements AutoCloseable {
             return form("multi-register", KnossosOperations.initialValues(registers, operations));
         }
         throw new NotExpressibleException(
-                "Knossos has no model for this; it has register, cas-register, multi-register, mutex, fifo-queue");
+                "Knossos has no model for this; it has register, cas-register, multi-register, mutex,"
+                        + " and fifo-queue without :drain");
     }
 
     private static String form(String name, Object initial) {

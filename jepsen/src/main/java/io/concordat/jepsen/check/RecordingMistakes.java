@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the mistakes of a test's client that make the history of a correct register invalid. */
+/** Finds what is odd about the invalid history of a register. A note states a fact, and never excuses the system. */
 final class RecordingMistakes {
     private RecordingMistakes() {}
 
@@ -27,17 +27,18 @@ final class RecordingMistakes {
         List<String> notes = new ArrayList<>();
         readOfFailedUpdate(operations, failed, initial)
                 .ifPresent(read -> notes.add("only operations that ended with :fail wrote the value of "
-                        + SafeText.excerpt(read.describe()) + "; after a timeout a client must record :info"));
+                        + SafeText.excerpt(read.describe()) + ", so a write that was reported as failed took effect"));
         operations.stream()
                 .filter(o -> isRead(o) && o.key() == null && o.argument() != null)
-                .filter(o -> !Objects.equals(o.argument(), o.result()))
+                .filter(o -> o.result() instanceof List<?> pair && pair.size() == 2)
+                .filter(o -> Objects.equals(o.argument(), o.element(o.result(), 0)))
                 .findFirst()
                 .ifPresent(read -> notes.add("the value in the call of a read, such as "
                         + SafeText.excerpt(Edn.write(read.argument()))
                         + ", is not taken for a key; for several registers, call reads with [key nil]"));
         if (valuesInResults && operations.stream().anyMatch(o -> !o.completed() && !o.f().equals("read"))) {
-            notes.add("an update without an answer stores the value of its call, which no read returns;"
-                    + " leave what the server adds out of the results");
+            notes.add("the value that an update without an answer stored is unknown, since only results show it;"
+                    + " the value of its call was used");
         }
         return notes;
     }

@@ -42,7 +42,7 @@ final class Results {
         }
         return switch (model) {
             case "register", "cas-register", "kv" -> isNil(o.result()) && (o.f().equals("read") || o.f().equals("get"));
-            case "multi-register" ->
+            case "multi-register", "rw-register", "list-append" ->
                 o.result() instanceof List<?> steps
                         && steps.stream()
                                 .anyMatch(s -> s instanceof List<?> step && step.size() > 2 && step.get(2) == null);
@@ -62,7 +62,7 @@ final class Results {
         if (json && result instanceof String word && isKeyword(word, o)) {
             return Keyword.of(word);
         }
-        if (nilIsAbsent && model.equals("multi-register") && result instanceof List<?> steps) {
+        if (nilIsAbsent && IndependentKeys.TRANSACTIONS.contains(model) && result instanceof List<?> steps) {
             return steps.stream()
                     .map(step -> Arrays.asList(
                             o.element(step, 0),
@@ -77,7 +77,9 @@ final class Results {
     private @Nullable Object nothing(Operation o) {
         return switch (model) {
             case "register", "cas-register", "kv" -> HistoryBuilder.ABSENT;
-            case "fifo-queue", "stack" -> o.argument() == null ? QueueOrStack.EMPTY : null;
+            case "fifo-queue", "stack" ->
+                o.f().equals("drain") ? List.of() : o.argument() == null ? QueueOrStack.EMPTY : null;
+            case "bank", "strict-bank" -> o.f().equals("read") ? List.of() : null;
             case "set" -> o.f().equals("read") ? Set.of() : o.f().equals("contains") ? Boolean.FALSE : null;
             case "counter", "bounded-counter" -> o.f().equals("read") ? Long.valueOf(0) : null;
             default -> null;

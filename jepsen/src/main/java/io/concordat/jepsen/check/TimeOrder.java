@@ -9,12 +9,16 @@ import io.concordat.jepsen.history.Operation.Interval;
  * neighbours may be swapped in a correct file.
  */
 final class TimeOrder {
+    /** Up to one misplaced operation among so many is a wrong reading of the clock, not a file out of order. */
+    private static final int RARE = 20;
+
     private TimeOrder() {}
 
     /** True for the files of processes joined end to end, and when each call was written only with its result. */
     static boolean contradicts(History history) {
         long latestCallNanos = -1;
         Interval previous = null;
+        int late = 0;
         boolean overlapInFile = false;
         boolean overlapInTime = false;
         for (Operation operation : history.operations()) {
@@ -23,7 +27,7 @@ final class TimeOrder {
                 continue;
             }
             if (next.returnedNanos() < latestCallNanos) {
-                return true;
+                late++;
             }
             if (previous != null) {
                 overlapInFile |= next.called() < previous.returned();
@@ -32,6 +36,6 @@ final class TimeOrder {
             latestCallNanos = Math.max(latestCallNanos, next.calledNanos());
             previous = next;
         }
-        return overlapInTime && !overlapInFile;
+        return late * RARE > history.operations().size() || (overlapInTime && !overlapInFile);
     }
 }

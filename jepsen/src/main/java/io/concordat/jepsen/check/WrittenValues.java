@@ -26,7 +26,9 @@ final class WrittenValues {
                 read.add(o.result());
             }
         }
+        // A stale read of a usual start proves nothing, although a result may hold it as the previous value.
         read.remove(initial);
+        read.remove(0L);
         read.remove(HistoryBuilder.ABSENT);
         return operations.stream().noneMatch(o -> read.contains(written(o, o.argument())))
                 && operations.stream().anyMatch(o -> read.contains(written(o, o.result())));

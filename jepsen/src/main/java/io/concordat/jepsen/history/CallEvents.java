@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class CallEvents {
     private static final Pattern EVENT = Pattern.compile("\\s*+\\[\\s*+(\\d++)\\s*+]\\s++(call|return)\\b");
     private static final Pattern CALL = Pattern.compile("([^(\\s]++)\\s*+(?:\\((.*)\\))?");
+    private static final Pattern OBJECT = Pattern.compile("\\s*+#\\s*+@object\\s++(\\S++)");
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
     private static final String FORM = "[PROCESS] call F(VALUE) or return VALUE";
 
@@ -28,6 +29,10 @@ final class CallEvents {
         Map<Long, String> open = new HashMap<>();
         for (String line = lines.next(); line != null; line = lines.next()) {
             if (line.isBlank() || line.strip().startsWith("#")) {
+                Matcher object = OBJECT.matcher(line);
+                if (object.lookingAt()) {
+                    events.declare(object.group(1));
+                }
                 continue;
             }
             Matcher event = EVENT.matcher(line);

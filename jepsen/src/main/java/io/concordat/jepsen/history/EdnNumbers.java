@@ -37,7 +37,8 @@ final class EdnNumbers {
         try {
             return text.endsWith("M")
                     ? new BigDecimal(text.substring(0, text.length() - 1)).stripTrailingZeros()
-                    : Double.valueOf(text);
+                    // In Clojure -0.0 equals 0.0, and adding 0.0 makes it so here.
+                    : Double.valueOf(Double.parseDouble(text) + 0.0);
         } catch (NumberFormatException | ArithmeticException e) {
             return null;
         }

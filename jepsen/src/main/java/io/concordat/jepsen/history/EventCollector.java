@@ -27,6 +27,7 @@ final class EventCollector {
     private final long limitBytes;
     private long bytes;
     private int calls;
+    private String declaredObject = "";
 
     EventCollector(Notation notation, long limitBytes) {
         this.builder = new HistoryBuilder(notation, failed::add);
@@ -48,18 +49,25 @@ final class EventCollector {
         if (!(fields.get("process") instanceof Long process)) {
             throw expected("a number or :nemesis as :process", fields.get("process"), line);
         }
-        if (fields.get("f") == null && !name(fields.get("type")).equals("info")) {
+        HistoryEvent.Type type = type(fields.get("type"), line);
+        Object f = fields.get("f");
+        if (f == null && type == HistoryEvent.Type.INVOKE && !isTransaction(fields.get("value"))) {
             throw expected("the name of an operation as :f", null, line);
         }
         accept(
                 new HistoryEvent(
-                        type(fields.get("type"), line),
+                        type,
                         process,
-                        shared(name(fields.get("f"))),
+                        shared(f == null ? "txn" : name(f)),
                         fields.get("value"),
                         fields.get("key"),
                         fields.get("time") instanceof Long time ? time : -1),
                 line);
+    }
+
+    /** Elle does not look at :f, so its files may lack it. */
+    private static boolean isTransaction(@Nullable Object value) {
+        return value instanceof List<?> steps && steps.stream().allMatch(step -> step instanceof List<?>);
     }
 
     void accept(HistoryEvent event, long line) {
@@ -81,6 +89,10 @@ final class EventCollector {
         }
     }
 
+    void declare(String object) {
+        declaredObject = object;
+    }
+
     /** One copy of the name for all operations that have it. */
     String shared(String f) {
         String known = names.putIfAbsent(f, f);
@@ -96,7 +108,7 @@ final class EventCollector {
             throw new MalformedHistoryException("no client has called an operation in it (read as " + format + ")"
                     + (format.equals("log") ? "; EDN and JSON must have no other text before the events" : ""));
         }
-        return new Recording(builder.finish(), failed, format);
+        return new Recording(builder.finish(), failed, format, declaredObject);
     }
 
     static HistoryEvent.Type type(@Nullable Object type, long line) {

@@ -7,8 +7,10 @@ public final class Recording {
     private final History history;
     private final List<Operation> failed;
     private final String format;
+    private final String declaredObject;
 
-    Recording(History history, List<Operation> failed, String format) {
+    Recording(History history, List<Operation> failed, String format, String declaredObject) {
+        this.declaredObject = declaredObject;
         this.history = history;
         this.failed = List.copyOf(failed);
         this.format = format;
@@ -22,6 +24,11 @@ public final class Recording {
     /** The calls that ended with {@code :fail}. They are not in the history. */
     public List<Operation> failed() {
         return failed;
+    }
+
+    /** What a comment such as {@code # @object atomic-queue} in call lines names; empty when there is none. */
+    public String declaredObject() {
+        return declaredObject;
     }
 
     /** "edn", "json", "log" or "calls". */

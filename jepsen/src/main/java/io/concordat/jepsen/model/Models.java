@@ -15,6 +15,9 @@ import io.concordat.jepsen.model.LockModels.Semaphore;
 import io.concordat.jepsen.model.RegisterModels.KeyValue;
 import io.concordat.jepsen.model.RegisterModels.MultiRegister;
 import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.Bank;
+import io.concordat.jepsen.model.internal.Transactions;
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -42,18 +45,22 @@ public final class Models {
             "limiter",
             "fifo-queue",
             "stack",
-            "set");
+            "set",
+            "list-append",
+            "rw-register",
+            "bank",
+            "strict-bank");
 
     private static final Set<String> ONE_START =
-            Set.of("owner-mutex", "fenced-mutex", "rw-lock", "fifo-queue", "stack");
+            Set.of("owner-mutex", "fenced-mutex", "rw-lock", "fifo-queue", "stack", "list-append");
 
     private Models() {}
 
     /**
      * @param notation decides the value a register begins with: 0, but none in log lines
      * @param initial EDN: a register's or counter's value, a multi-register's map, a semaphore's number of permits, a
-     *     set; {:value v :min a :max b} of a bounded counter, {:burst b :per-token-nanos n} of a limiter; null for the
-     *     usual one
+     *     set; {:value v :min a :max b} of a bounded counter, {:burst b :per-token-nanos n} of a limiter,
+     *     {:total t :negative-balances? b} of a bank; null for the usual one
      * @throws MalformedHistoryException when there is no such model, or it cannot begin so
      */
     public static Model<?> named(String name, Notation notation, @Nullable String initial) {
@@ -88,6 +95,17 @@ public final class Models {
             case "fifo-queue" -> new QueueOrStack(true);
             case "stack" -> new QueueOrStack(false);
             case "set" -> new ElementSet(elements(value));
+            case "list-append" -> Transactions.listAppend();
+            case "rw-register" -> Transactions.registers(value == null ? HistoryBuilder.ABSENT : value);
+            case "bank", "strict-bank" -> {
+                Start start = new Start(value instanceof Long ? Map.of(Keyword.of("total"), value) : value);
+                start.allows("total", "negative-balances?");
+                Object total = start.find("total");
+                yield new Bank(
+                        total == null ? null : BigInteger.valueOf(number(total)),
+                        start.flag("negative-balances?"),
+                        name.equals("strict-bank"));
+            }
             default -> throw new MalformedHistoryException("there is no model '" + name + "'; there are " + NAMES);
         };
     }
@@ -152,8 +170,21 @@ public final class Models {
             }
         }
 
+        @Nullable
+        Object find(String name) {
+            return value instanceof Map<?, ?> map ? map.get(Keyword.of(name)) : null;
+        }
+
+        boolean flag(String name) {
+            Object found = find(name);
+            if (found != null && !(found instanceof Boolean)) {
+                throw begins("true or false as :" + name, found);
+            }
+            return Boolean.TRUE.equals(found);
+        }
+
         long field(String name, long otherwise) {
-            Object found = value instanceof Map<?, ?> map ? map.get(Keyword.of(name)) : null;
+            Object found = find(name);
             return found == null ? otherwise : number(found);
         }
     }

@@ -2,6 +2,7 @@
 (ns io.concordat.jepsen.check.bridge
   (:require [clojure.edn :as edn]
             [clojure.stacktrace :refer [root-cause]]
+            [knossos.analysis :as analysis]
             [knossos.linear :as linear]
             [knossos.model]
             [knossos.search :as search]
@@ -10,6 +11,16 @@
 
 ;; A logger forgets its level when nothing refers to it.
 (def ^:private logger (doto (Logger/getLogger "knossos") (.setLevel Level/WARNING)))
+
+;; To explain a verdict, Knossos tries every order of every subset of the open operations, and cannot be aborted meanwhile.
+;; Without them each path is one step, that of the operation which cannot be placed.
+(alter-var-root #'analysis/final-paths-for-config
+                (fn [paths] (fn [prefix final _open] (paths prefix final []))))
+
+;; An abort interrupts only the main thread of the linear search. Its other threads end when no operation fits any more.
+;; Every event carries the flag of its own analysis, so that a late abort cannot reach the next one.
+(alter-var-root #'linear/t-lin
+                (fn [linearize] (fn [config op] (when-not (some-> (::ended op) deref) (linearize config op)))))
 
 (defn- now [] (quot (System/nanoTime) 1000000))
 
@@ -48,12 +59,14 @@
 (defn- analyze [model history deadline]
   (let [[constructor & arguments] (edn/read-string model)
         start (apply (resolve constructor) arguments)
-        events (edn/read-string history)
+        ended (atom false)
+        events (mapv #(assoc % ::ended ended) (edn/read-string history))
         _ (limit-memoization! constructor)
         searches {:linear (linear/start-analysis start events) :wgl (wgl/start-analysis start events)}]
     (try
       (first-verdict (vals searches) deadline)
       (finally
+        (reset! ended true)
         (search/abort! (search/competition searches) :limit)
         ;; The searches need the class loader until they have ended.
         (doseq [running (vals searches)] (poll running 2000))))))
@@ -68,4 +81,4 @@
         result (deref answer (+ millis 1000) {:cause "time"})]
     {"valid" (:valid? result)
      "time" (:time (:op result))
-     "reason" (str (or (:cause result) (-> result :final-paths first last :model :msg)))}))
+     "reason" (str (or (:cause result) (->> result :final-paths (keep (comp :msg :model last)) sort first)))}))

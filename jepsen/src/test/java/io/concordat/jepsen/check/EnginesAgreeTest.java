@@ -28,6 +28,8 @@ class EnginesAgreeTest {
     private static final int MAX_OPERATIONS = 8;
     private static final List<SearchAlgorithm> ENGINES = List.of(new FrontierSearch(), new TreeSearch());
     private static final List<Decider> DECIDERS = Checker.standard().deciders();
+    /** These name the operation at fault, although it may take a later read to prove the fault. */
+    private static final List<String> LOOK_AHEAD = List.of("dependencies", "bank-totals");
 
     private int valid;
     private int decided;
@@ -39,13 +41,14 @@ class EnginesAgreeTest {
         all.add(Arguments.of("counter with unit answers", GeneratedWorkloads.unitCounter()));
         all.add(Arguments.of("counter with blind units", GeneratedWorkloads.blindCounter()));
         all.add(Arguments.of("register with unique values", GeneratedWorkloads.uniqueRegister()));
+        all.add(Arguments.of("queue with unique values", GeneratedWorkloads.uniqueQueue()));
         return all.stream();
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("workloads")
     <S> void withBruteForce(String name, GeneratedWorkload<S> workload) {
-        int histories = Math.max(100, (HISTORIES - 1) / (Models.NAMES.size() + 3) + 1);
+        int histories = Math.max(100, (HISTORIES - 1) / (Models.NAMES.size() + 4) + 1);
         for (int i = 0; i < histories; i++) {
             compare(name, workload, SEED * 1_000_000_007L + i);
         }
@@ -53,7 +56,10 @@ class EnginesAgreeTest {
                 "fuzz %-28s %8d histories, %7d valid, %7d with lost answers, %7d by deciders%n",
                 name, histories, valid, indeterminate, decided);
         assertThat(valid).as("valid ones").isBetween(histories / 20, histories - histories / 200);
-        assertThat(indeterminate).as("with lost answers").isGreaterThan(histories / 10);
+        // In a bank that is not strict, no operation without an answer can change what a read may return.
+        if (!name.equals("bank")) {
+            assertThat(indeterminate).as("with lost answers").isGreaterThan(histories / 10);
+        }
     }
 
     private <S> void compare(String name, GeneratedWorkload<S> workload, long seed) {
@@ -91,7 +97,7 @@ class EnginesAgreeTest {
         assertThat(found.getClass()).as(where).isEqualTo(expected.getClass());
         if (found instanceof Verdict.Valid order) {
             assertThat(problem.fault(order.order())).as(where).isEmpty();
-        } else if (found instanceof Verdict.Invalid refuted) {
+        } else if (found instanceof Verdict.Invalid refuted && !LOOK_AHEAD.contains(found.engine())) {
             Problem<S> prefix = problem.until(refuted.culprit().returned());
             assertThat(new BruteForce().decide(prefix, SearchBudget.of(1)))
                     .as("up to the culprit, " + where)

@@ -16,12 +16,18 @@ import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.RegisterModels.KeyValue;
 import io.concordat.jepsen.model.RegisterModels.MultiRegister;
 import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.Bank;
+import io.concordat.jepsen.model.internal.PersistentMap;
+import io.concordat.jepsen.model.internal.Transactions;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A workload for each model. */
@@ -97,6 +103,10 @@ public final class GeneratedWorkloads {
             case "fifo-queue" -> collection(true);
             case "stack" -> collection(false);
             case "set" -> elements();
+            case "list-append" -> transactions(Transactions.listAppend());
+            case "rw-register" -> transactions(Transactions.registers(0L));
+            case "bank" -> bank(false);
+            case "strict-bank" -> bank(true);
             default -> throw new MalformedHistoryException("there is no workload for '" + model + "'");
         };
     }
@@ -140,6 +150,74 @@ public final class GeneratedWorkloads {
                     }
                     return answered;
                 });
+    }
+
+    /** Values are nearly always unique. */
+    private static GeneratedWorkload<PersistentMap<Object>> transactions(Transactions model) {
+        Keyword read = Keyword.of("r");
+        Keyword update = Keyword.of(model.lists() ? "append" : "w");
+        return new Simple<>(
+                model,
+                (r, c) -> {
+                    List<Object> steps = new ArrayList<>();
+                    for (int i = r.nextInt(3); i >= 0; i--) {
+                        Long key = (long) r.nextInt(2);
+                        steps.add(
+                                r.nextBoolean()
+                                        ? Arrays.asList(read, key, null)
+                                        : List.of(update, key, 1L + r.nextInt(1_000_000)));
+                    }
+                    return Call.of("txn", steps);
+                },
+                (s, call) -> {
+                    Map<Object, Object> now = s.toMap();
+                    List<Object> answered = new ArrayList<>();
+                    for (Object each : (List<?>) java.util.Objects.requireNonNull(call.argument())) {
+                        List<?> step = (List<?>) each;
+                        Object stored = now.getOrDefault(step.get(1), model.unwritten());
+                        if (step.get(0).equals(update)) {
+                            now.put(
+                                    step.get(1),
+                                    stored instanceof List<?> list
+                                            ? Stream.concat(list.stream(), Stream.of(step.get(2)))
+                                                    .toList()
+                                            : step.get(2));
+                        }
+                        answered.add(step.get(0).equals(read) ? List.of(read, step.get(1), stored) : step);
+                    }
+                    return answered;
+                });
+    }
+
+    /** Two banks with different totals, so that the answer of one is wrong for the other. */
+    private static GeneratedWorkload<Bank.Books> bank(boolean strict) {
+        return new Simple<>(
+                new Bank(null, true, strict),
+                (r, c) -> {
+                    Map<Object, Object> transfer = new java.util.LinkedHashMap<>();
+                    boolean forth = r.nextBoolean();
+                    transfer.put(Keyword.of("from"), Keyword.of(forth ? "a" : "b"));
+                    transfer.put(Keyword.of("to"), Keyword.of(forth ? "b" : "a"));
+                    transfer.put(Keyword.of("amount"), 1L + r.nextInt(2));
+                    Long total = 10L + r.nextInt(2);
+                    return r.nextInt(3) > 0 ? new Call("read", null, total) : new Call("transfer", transfer, total);
+                },
+                (s, call) -> {
+                    long b = s.balances().getOrDefault("b", BigInteger.ZERO).longValue();
+                    long total = (Long) java.util.Objects.requireNonNull(call.key());
+                    return call.f().equals("read")
+                            ? new java.util.TreeMap<>(Map.of(Keyword.of("a"), total - b, Keyword.of("b"), b))
+                            : null;
+                });
+    }
+
+    /** Every value is added once, nearly always. */
+    public static GeneratedWorkload<Sequence> uniqueQueue() {
+        GeneratedWorkload<Sequence> queue = collection(true);
+        return new Simple<>(
+                queue.model(),
+                (r, c) -> r.nextBoolean() ? Call.of("add", (long) r.nextInt(1_000_000)) : Call.of("remove", null),
+                queue::answer);
     }
 
     private static GeneratedWorkload<Long> counter(Counter model, int most, String... fs) {

@@ -7,6 +7,7 @@ import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryFile;
+import io.concordat.jepsen.history.Recording;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;
@@ -19,6 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Histories are written as "F; ARGUMENT; RESULT", one operation after another, separated by slashes. */
 class InterpretationTest {
     private static Interpretation.Builder history(String model, String operations) throws IOException {
+        return Interpretation.builder(recording(operations), model);
+    }
+
+    private static Recording recording(String operations) throws IOException {
         StringBuilder text = new StringBuilder();
         for (String operation : operations.split(" / ", -1)) {
             String[] parts = operation.split("; ", -1);
@@ -26,7 +31,7 @@ class InterpretationTest {
             text.append(start + ":invoke :value " + parts[1] + "}");
             text.append(start + (parts[2].equals("fail") ? ":fail" : ":ok :value " + parts[2]) + "}");
         }
-        return Interpretation.builder(HistoryFile.load(new StringReader(text.toString())), model);
+        return HistoryFile.load(new StringReader(text.toString()));
     }
 
     private static SearchBudget budget() {
@@ -75,16 +80,11 @@ class InterpretationTest {
             textBlock =
                     """
             register       | read; nil; 0                                  | --initial nil the history is invalid
-            cas-register   | cas; [nil 1]; [nil 1]                         | --initial nil the history is valid
+            cas-register   | cas; [nil 1]; [nil 1]                         | --initial 0 the history is invalid
             register       | read; [1 nil]; [1 0]                          | --initial 0 the history is valid
             multi-register | txn; [[:r :z nil]]; [[:r :z 0]]               | --initial nil the history is invalid
             register       | write; [1 2]; [1 2] / read; [1 nil]; [1 nil]  | --nil absent the history is invalid
             register       | write; 2; 2 / read; nil; nil                  | --nil absent the history is invalid
-            kv             | put; [1 2]; [1 2] / get; [1 nil]; [1 nil]     | --nil absent the history is invalid
-            set            | add; 2; 2 / read; nil; nil                    | --nil absent the history is invalid
-            counter        | add; 2; 2 / read; nil; nil                    | --nil absent the history is invalid
-            fifo-queue     | enqueue; 2; 2 / dequeue; nil; nil             | --nil absent the history is invalid
-            multi-register | txn; [[:w 0 1]]; nil / txn; nil; [[:r 0 nil]] | --nil absent --initial nil the history
             register       | write; nil; nil / read; nil; nil              | no successful operation has a :value
             owner-mutex    | acquire; [0 1]; [0 1] / acquire; [1 1]; [1 1] | --independent no the history is invalid
             register       | write; 1; {1 7} / read; nil; {1 7}            | taken from the results
@@ -103,7 +103,7 @@ class InterpretationTest {
         assertThat(notes(history("cas-register", first + "cas; [7 [1 2]]; fail" + read)))
                 .singleElement()
                 .asString()
-                .contains("read of 7 -> 2", ":info");
+                .contains("read of 7 -> 2", "reported as failed");
         assertThat(notes(history("cas-register", first + "write; [8 2]; fail" + read)))
                 .isEmpty();
         assertThat(notes(history("cas-register", "write; [7 2]; [7 2] / " + first + "write; [7 2]; fail" + read)))
@@ -206,6 +206,7 @@ class InterpretationTest {
     @Test
     void aReadOfNilDoesNotForceASearch() throws IOException {
         Judgement judgement = history("register", "read; nil; nil / write; 1; 1 / read; nil; nil")
+                .nilIsAbsent(false)
                 .build()
                 .judge(budget());
         assertThat(judgement.validity()).isEqualTo(Validity.VALID);
@@ -215,6 +216,129 @@ class InterpretationTest {
     private static List<String> notes(Interpretation.Builder choices) {
         Interpretation read = choices.build();
         return read.notes(read.judge(budget()).validity(), budget());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            VALID   | read; nil; 0 / write; 2; 2 / read; nil; 2
+            VALID   | read; nil; nil / write; 2; 2 / read; nil; 2
+            VALID   | write; 2; 2 / read; nil; nil
+            INVALID | read; nil; nil / write; 2; 2 / read; nil; nil
+            INVALID | write; 2; 2 / read; nil; 0
+            VALID   | cas; [0 1]; [0 1] / read; nil; 1
+            INVALID | put; 1; 1 / get; nil; nil
+            INVALID | add; 1; 1 / read; nil; nil
+            INVALID | enqueue; 1; 1 / dequeue; nil; nil
+            VALID   | enqueue; 1; 1 / drain; nil; [1] / drain; nil; nil
+            """)
+    void theFormOfTheFileDecidesNeitherVerdictNorNotes(Validity verdict, String operations) throws IOException {
+        String operation = "(\\w+); ([^;]+); ([^/]+?)(?: / |$)";
+        String json = operations.replaceAll(
+                operation,
+                "{'process':0,'type':'invoke','f':'$1','value':$2}{'process':0,'type':'ok','f':'$1','value':$3}");
+        for (String text : List.of(
+                operations.replaceAll(operation, "0\t:invoke\t:$1\t$2\n0\t:ok\t:$1\t$3\n"),
+                json.replace('\'', '"').replace("nil", "null").replace(' ', ','))) {
+            Interpretation.Builder choices = Interpretation.builder(HistoryFile.load(new StringReader(text)));
+            assertThat(choices.build().judge(budget()).validity()).as(text).isEqualTo(verdict);
+            assertThat(notes(choices)).isEqualTo(notes(Interpretation.builder(recording(operations))));
+        }
+        assertThat(Interpretation.builder(recording(operations))
+                        .build()
+                        .judge(budget())
+                        .validity())
+                .isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            read; nil; 7
+            read; nil; nil / write; 2; 2 / read; nil; nil
+            read; nil; nil / write; 0; 0 / read; nil; 0 / read; nil; nil
+            write; [0 4]; [0 4] / read; [1 nil]; [1 4]
+            txn; [[:w 0 1]]; nil / txn; [[:r 0 nil]]; [[:r 0 nil]]
+            """)
+    void noNoteOffersAnOptionThatWouldHideAViolation(String operations) throws IOException {
+        Interpretation read = Interpretation.builder(recording(operations)).build();
+        assertThat(read.judge(budget()).validity()).isEqualTo(Validity.INVALID);
+        assertThat(read.notes(Validity.INVALID, budget())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            register       | write; 1; 1 / read; nil; 1
+            cas-register   | read; [0 nil]; [0 nil] / cas; [0 [1 2]]; fail
+            multi-register | txn; [[:write :x 1]]; nil
+            multi-register | write; [7 [[:w 0 1]]]; nil / write; [7 [[:w 0 1]]]; nil
+            rw-register    | txn; [[:w :x 1] [:r :x nil]]; [[:w :x 1] [:r :x 1]]
+            list-append    | txn; [[:r 1 nil]]; [[:r 1 nil]] / txn; [[:append 1 1]]; fail
+            kv             | append; "a"; "a" / get; nil; "a"
+            counter        | add; 1; 1 / read; nil; 1
+            set            | add; 1; 1 / read; nil; [1]
+            set            | add; 1; 1 / remove; 1; 1
+            mutex          | acquire; [3 nil]; [3 nil] / release; [3 nil]; [3 nil]
+            owner-mutex    | acquire; "a"; "a"
+            fenced-mutex   | acquire; "a"; ["a" 1]
+            rw-lock        | acquire-shared; "a"; "a"
+            fifo-queue     | enqueue; 1; 1 / drain; nil; [1]
+            stack          | push; 1; 1 / pop; nil; 1
+            bank           | read; nil; {0 5, 1 5}
+            """)
+    void theOperationsNameTheModel(String model, String operations) throws IOException {
+        assertThat(Interpretation.builder(recording(operations)).build().modelName())
+                .isEqualTo(model);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            --model fifo-queue or --model stack | add; 1; 1 / remove; nil; 1
+            a semaphore; give --initial         | acquire; 1; 1 / acquire; 2; 2
+            a limiter; give --initial           | take; 1; {:allowed true}
+            a bounded-counter; give --initial   | add; 1; :refused
+            no model has the operations [send]  | send; 1; 1
+            """)
+    void noModelIsGuessed(String cause, String operations) {
+        assertThatThrownBy(() -> Interpretation.builder(recording(operations)).build())
+                .hasMessageContaining(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            VALID   | bank        |                            | {0 6, 1 4}
+            VALID   | bank        |                            | [5 5]
+            INVALID | strict-bank |                            | {0 6, 1 4}
+            VALID   | strict-bank |                            | {:0 5, :1 5}
+            INVALID | bank        |                            | {0 5, 1 4}
+            INVALID | bank        | 100                        | {0 5, 1 5}
+            INVALID | bank        |                            | {0 10, 1 nil}
+            INVALID | bank        |                            | nil
+            INVALID | bank        |                            | {0 11, 1 -1}
+            VALID   | bank        | {:negative-balances? true} | {0 11, 1 -1}
+            """)
+    void aBankKeepsItsTotalAndAStrictOneItsTransfers(Validity verdict, String model, String initial, String read)
+            throws IOException {
+        String operations = "read; nil; {0 6, 1 4} / transfer; {:from 0 :to 1 :amount 1}; nil / read; nil; " + read;
+        assertThat(history(model, operations)
+                        .initial(initial)
+                        .build()
+                        .judge(budget())
+                        .validity())
+                .isEqualTo(verdict);
     }
 
     @ParameterizedTest

@@ -105,7 +105,7 @@ class KnossosTest {
         assertThat(knossos.analyze(new Register(0L, true), history(99), 60_000)
                         .decisive()
                         .verdict())
-                .isEqualTo(new Verdict.Invalid(history(99).operations().get(2), "", "knossos"));
+                .isEqualTo(new Verdict.Invalid(history(99).operations().get(2), "can't read 99", "knossos"));
     }
 
     @Test
@@ -114,6 +114,14 @@ class KnossosTest {
         Files.writeString(source, "(ns knossos.linear (:require lost.library))");
         assertThatThrownBy(() -> new Knossos(first + File.pathSeparator + CLASS_PATH))
                 .hasMessageContaining("lost/library");
+    }
+
+    @Test
+    void numbersThatClojureComparesDifferentlyCannotCauseAContradiction() throws IOException {
+        History zero = HistoryFile.read(new StringReader("0 :invoke :write -0.0\n0 :ok :write -0.0"));
+        assertThat(zero.operations().get(0).argument()).isEqualTo(0.0);
+        History nan = HistoryFile.read(new StringReader("0 :invoke :write [##NaN]"));
+        assertThatThrownBy(() -> Knossos.events(new Register(0L, true), nan)).hasMessageContaining("NaN");
     }
 
     private static History queue(String removed) throws IOException {

@@ -64,7 +64,8 @@ class WrittenHistoriesTest {
                         .history();
                 // JSON has no sets, and the steps of a transaction stay strings. The models take both forms.
                 boolean strings = recording.format().equals("json")
-                        && List.of("multi-register", "set").contains(model);
+                        && List.of("multi-register", "set", "list-append", "rw-register", "bank", "strict-bank")
+                                .contains(model);
                 assertThat(facts(read, strings))
                         .as("seed %s: %s", seed, text)
                         .isEqualTo(facts(expected.finish(), strings));
