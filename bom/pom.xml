@@ -19,11 +19,13 @@
   <developers>
     <developer>
       <name>The Concordat authors</name>
+      <url>https://concordat.io</url>
     </developer>
   </developers>
   <scm>
     <url>https://concordat.io/source</url>
     <connection>scm:git:https://concordat.io/source</connection>
+    <developerConnection>scm:git:https://concordat.io/source</developerConnection>
   </scm>
   <dependencyManagement>
     <dependencies>

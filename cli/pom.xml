@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-cli</artifactId>
   <name>Concordat cli</name>
+  <description>The program concordat: it runs, inspects and changes clusters, and checks histories.</description>
   <properties>
     <!-- Much of the time of these tests is waiting for clusters. -->
     <forkCount>3</forkCount>
@@ -143,10 +144,73 @@
         </configuration>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>manual</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <skip>${assembly.skipAssembly}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>${project.basedir}/../release/src/main/java/io/concordat/release/ArchiveManual.java</argument>
+                <argument>${project.basedir}/..</argument>
+                <argument>${project.build.directory}/manual</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <!-- The newest for Maven 3.8. -->
+        <version>2.7.1</version>
+        <executions>
+          <execution>
+            <id>third-party</id>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <skipAddThirdParty>${assembly.skipAssembly}</skipAddThirdParty>
+              <force>true</force>
+              <excludedScopes>test</excludedScopes>
+              <excludedGroups>^io\.concordat</excludedGroups>
+              <failOnMissing>true</failOnMissing>
+              <sortArtifactByName>false</sortArtifactByName>
+              <fileTemplate>${project.basedir}/src/archive/third-party.ftl</fileTemplate>
+              <outputDirectory>${project.build.directory}/licences</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
         <executions>
+          <execution>
+            <id>rocksdb</id>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <descriptors>
+                <descriptor>src/archive/rocksdb.xml</descriptor>
+              </descriptors>
+              <finalName>rocksdbjni</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+            </configuration>
+          </execution>
           <execution>
             <id>archive</id>
             <goals>
@@ -229,6 +293,7 @@
       <id>jmh</id>
       <properties>
         <jmh.arguments>-f 1 -wi 5 -w 2s -i 5 -r 2s -prof gc .*</jmh.arguments>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
         <!-- Allows annotation processors: JMH generates its harness with one. -->
         <test.source.checks>-implicit:class</test.source.checks>
       </properties>
@@ -250,7 +315,6 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>benchmarks</id>

@@ -7,7 +7,8 @@
     <version>0.4.0</version>
   </parent>
   <artifactId>concordat-client-core</artifactId>
-  <name>Concordat client</name>
+  <name>Concordat client core</name>
+  <description>The client's sessions, routing and retries, independent of a transport.</description>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

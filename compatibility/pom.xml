@@ -14,6 +14,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Verification finds classes that do not fit an old library. -->
     <test.verification />
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- As Spring Boot 3.0 manages them. -->
     <spring-boot.version>3.0.13</spring-boot.version>
     <netty.version>4.1.101.Final</netty.version>

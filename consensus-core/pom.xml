@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-core</artifactId>
   <name>Concordat consensus-core</name>
+  <description>The API for state machines and clients, and the types that Raft and PBFT share.</description>
   <dependencies>
     <dependency>
       <groupId>org.bouncycastle</groupId>

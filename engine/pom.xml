@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-engine</artifactId>
   <name>Concordat engine</name>
+  <description>Runs a consensus protocol and a state machine as a replica: log, snapshots, sessions and changes of the configuration.</description>
   <properties>
     <!-- These tests do not depend on real time, so two processes may share the machine. -->
     <forkCount>2</forkCount>

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-etcd</artifactId>
   <name>Concordat etcd endpoint</name>
+  <description>Serves the API of etcd and Envoy's rate limit service from a Concordat cluster.</description>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-jepsen</artifactId>
   <name>Concordat jepsen</name>
+  <description>A linearizability checker, and tests of real clusters under faults.</description>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>
@@ -87,7 +88,6 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
-          <version>3.11.2</version>
           <configuration>
             <!-- Uses the class path: on the module path, Javadoc does not find the sources of an automatic module. -->
             <legacyMode>true</legacyMode>

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-net</artifactId>
   <name>Concordat net</name>
+  <description>The transport between nodes and clients, on Netty and TLS.</description>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-node</artifactId>
   <name>Concordat node</name>
+  <description>Embeds a member of a replicated group in a program.</description>
   <properties>
     <!-- Much of the time of these tests is waiting for clusters. -->
     <forkCount>2</forkCount>

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-pbft</artifactId>
   <name>Concordat pbft</name>
+  <description>The PBFT protocol as a pure state machine.</description>
   <properties>
     <!-- These tests do not depend on real time, so two processes may share the machine. -->
     <forkCount>2</forkCount>

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-raft</artifactId>
   <name>Concordat raft</name>
+  <description>The Raft protocol as a pure state machine.</description>
   <properties>
     <!-- These tests do not depend on real time, so two processes may share the machine. -->
     <forkCount>2</forkCount>

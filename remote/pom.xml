@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-client</artifactId>
   <name>Concordat client</name>
+  <description>The remote client of a cluster, without the engine and RocksDB.</description>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

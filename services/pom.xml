@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-services</artifactId>
   <name>Concordat services</name>
+  <description>Replicated counters, locks, elections and rate limits, with their clients.</description>
   <dependencies>
     <dependency>
       <groupId>io.concordat</groupId>

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-simulation</artifactId>
   <name>Concordat simulation</name>
+  <description>A deterministic simulator that tests state machines and protocols under faults.</description>
   <properties>
     <!-- Simulations run long enough for the optimizing compiler, and need no concurrent collector. Less inlining
          reduces the compiler's work. -->

@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-storage</artifactId>
   <name>Concordat storage</name>
+  <description>Keeps the log and the snapshots of a node on disk.</description>
   <properties>
     <!-- These tests do not depend on real time, so two processes may share the machine. -->
     <forkCount>2</forkCount>

@@ -24,23 +24,21 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../docs</directory>
-      <outputDirectory>docs</outputDirectory>
+      <directory>${project.build.directory}/manual</directory>
+      <outputDirectory />
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
   <files>
     <file>
-      <source>${project.basedir}/../LICENSE</source>
+      <source>${project.build.directory}/licences/THIRD-PARTY.txt</source>
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../README.md</source>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../CHANGELOG.md</source>
+      <source>${project.build.directory}/rocksdbjni.zip</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>rocksdbjni-${rocksdb.version}.jar</destName>
       <fileMode>0644</fileMode>
     </file>
     <file>
@@ -61,6 +59,9 @@
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.jar</outputFileNameMapping>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
+      <excludes>
+        <exclude>org.rocksdb:rocksdbjni</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </dependencySet>
