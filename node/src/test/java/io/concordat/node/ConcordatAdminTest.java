@@ -176,7 +176,7 @@ class ConcordatAdminTest {
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("perhaps limits.sessions");
         assertThatThrownBy(() -> admin.set("log.sync", "false")).hasMessageContaining("node.toml");
-        assertThatThrownBy(() -> admin.set("services", "lock")).hasMessageContaining("can only be added");
+        assertThatThrownBy(() -> admin.set("services", "lock")).hasMessageContaining("can only be extended");
         assertThatThrownBy(() -> admin.set("protocol", "pbft")).hasMessageContaining("at least 4 voters");
 
         admin.revokeClient("shop");
