@@ -15,8 +15,12 @@ final class AnomalyPage {
                     anomaly.culprit().describe(), anomaly.explanation());
             return page.page(title);
         }
-        page.add("<p>Each transaction must precede the next, and the last must precede the first.</p>\n"
-                + "<table id=\"cycle\">\n<tr><th>transaction<th>dependency<th>it precedes the next, because\n");
+        page.add(
+                """
+                <p>Each transaction must precede the next, and the last must precede the first.</p>
+                <table id="cycle">
+                <tr><th>transaction<th>dependency<th>it precedes the next, because
+                """);
         for (Anomaly.Dependency step : anomaly.cycle()) {
             page.add(
                     "<tr><td>%s<td>%s<td>%s\n",

@@ -45,7 +45,7 @@ class DrainTest {
     })
     void twoDrainsShareTheElementsButEachKeepsTheirOrder(Validity verdict, String first, String second)
             throws IOException {
-        String log = "123".replaceAll(".", "0 :invoke :enqueue $0\n0 :ok :enqueue $0\n")
+        String log = "123".replaceAll("[0-9]", "0 :invoke :enqueue $0\n0 :ok :enqueue $0\n")
                 + "1 :invoke :drain nil\n2 :invoke :drain nil\n1 " + first + "\n2 " + second;
         assertThat(read(log).judge(budget()).validity()).isEqualTo(verdict);
     }

@@ -127,7 +127,7 @@ public final class ListDependencies extends Dependencies {
             Longest known = entry.getValue();
             Update previous = null;
             for (Update append : known.appends) {
-                boolean fits = previous == null || previous.isLast()
+                boolean fits = (previous == null || previous.isLast())
                         ? append.index() == 0
                         : append.transaction().id() == previous.transaction().id()
                                 && append.index() == previous.index() + 1;
