@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # release/bundle builds a bundle that meets Maven Central's rules, and GnuPG accepts every signature in it. The key is
-# thrown away. The archive of the same build lists every library, runs, and has RocksDB for Linux and macOS only.
+# thrown away. The archive of the same build lists every library, has no dead link, runs, and has RocksDB for
+# Linux and macOS only.
 . "$(dirname "$0")/lib.sh"
 needs gpg gpgconf jar
 unset CONCORDAT_CLASSPATH
@@ -25,11 +26,19 @@ signatures_are_valid() (
 
 libraries_are_listed() {
   local jar
-  sed -nE 's/^[^ :]+:([^ :]+):([^ :]+)$/\1-\2/p' "$WORK/archive/THIRD-PARTY.txt" > "$STATE/listed"
+  sed -nE 's/^[^ :]+:([^ :]+):([^ :]+)$/\1-\2/p' "$WORK/archive/THIRD-PARTY.txt" > "$STATE/listed" || return 1
   for jar in $(ls "$WORK/archive/lib") $(jar tf "$WORK/archive/lib/concordat-cli.jar" | grep '\.jar$'); do
     [[ ${jar##*/} == concordat-* ]] || grep -qFf "$STATE/listed" <<< "$jar" || { say "not listed: $jar"; return 1; }
   done
 }
+
+links_lead_to_files() (
+  cd "$WORK/archive" && grep -roE --include='*.md' '\]\([^):# ]+[#)]' . > "$STATE/links" || exit 1
+  while IFS= read -r link; do
+    page=${link%%:*} target=${link#*](}
+    [ -e "${page%/*}/${target%?}" ] || { say "dead link: $link"; exit 1; }
+  done < "$STATE/links"
+)
 
 natives() { jar tf "$WORK"/archive/lib/rocksdbjni-*.jar | sed -n 's/^librocksdbjni-//p' | LC_ALL=C sort | xargs; }
 
@@ -38,6 +47,7 @@ expect "the bundle" step bundle "$WORK/clone/release/bundle" "$WORK/key.asc" "$W
 expect "GnuPG accepts the signatures" signatures_are_valid
 expect "the archive unpacks" tar xzf "$WORK"/clone/cli/target/concordat-*.tar.gz -C "$WORK/archive" --strip-components 1
 expect "the archive lists every library" libraries_are_listed
+expect "the archive has no dead link" links_lead_to_files
 expect "RocksDB is there for Linux and macOS" test "$(natives)" = \
   "linux-aarch64-musl.so linux-aarch64.so linux64-musl.so linux64.so osx-arm64.jnilib osx-x86_64.jnilib"
 expect "the archive runs the demo" "$WORK/archive/bin/concordat" demo -o json

@@ -49,6 +49,20 @@
     </dependency>
   </dependencies>
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- Javadoc 17 crashes on a signature with a type that is nested in an undocumented record, here in Hello. -->
+            <additionalOptions>
+              <additionalOption>io.concordat.net/io.concordat.net.internal.trust</additionalOption>
+            </additionalOptions>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>
