@@ -256,13 +256,10 @@ public final class Interpretation {
 
     private Optional<String> noteOtherStart(Validity verdict, SearchBudget budget) {
         String other = initial().equals("nil") ? "0" : "nil";
-        // Both starts are tried with the same, lenient meaning of nil. Otherwise a start of 0 would excuse lost writes.
-        boolean absent = Boolean.TRUE.equals(choices.nilIsAbsent);
+        // If nil became lenient together with the start, a start of 0 would seem to excuse every read of nil.
+        boolean absent = verdict == Validity.INVALID ? nilIsAbsent : Boolean.TRUE.equals(choices.nilIsAbsent);
         Validity changed = judgeAlternative(again().initial(other).nilIsAbsent(absent), budget);
-        boolean refutedByNil = verdict == Validity.INVALID
-                && nilIsAbsent != absent
-                && judgeAlternative(again().nilIsAbsent(absent), budget) != Validity.INVALID;
-        if (changed == verdict || refutedByNil) {
+        if (changed == verdict) {
             return Optional.empty();
         }
         return Optional.of("the history does not say how a register begins, and the verdict "

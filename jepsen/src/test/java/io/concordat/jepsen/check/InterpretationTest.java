@@ -261,6 +261,8 @@ class InterpretationTest {
             read; nil; 7
             read; nil; nil / write; 2; 2 / read; nil; nil
             read; nil; nil / write; 0; 0 / read; nil; 0 / read; nil; nil
+            read; nil; nil / read; nil; 0
+            txn; [[:r 0 nil]]; [[:r 0 0]] / txn; [[:w 0 1]]; nil / txn; [[:r 0 nil]]; [[:r 0 nil]]
             write; [0 4]; [0 4] / read; [1 nil]; [1 4]
             txn; [[:w 0 1]]; nil / txn; [[:r 0 nil]]; [[:r 0 nil]]
             """)
