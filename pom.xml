@@ -576,6 +576,14 @@
         </plugins>
       </build>
     </profile>
+    <!-- The benchmarks of cli run in the phase "verify" without tests, and must not wait for the Javadoc of any module. -->
+    <profile>
+      <id>jmh</id>
+      <properties>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
+    </profile>
     <!-- A quick answer: no Error Prone, no check of the format, and no tests with seeds, whole clusters or large files. -->
     <profile>
       <id>fast</id>

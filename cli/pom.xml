@@ -293,7 +293,6 @@
       <id>jmh</id>
       <properties>
         <jmh.arguments>-f 1 -wi 5 -w 2s -i 5 -r 2s -prof gc .*</jmh.arguments>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
         <!-- Allows annotation processors: JMH generates its harness with one. -->
         <test.source.checks>-implicit:class</test.source.checks>
       </properties>
