@@ -87,7 +87,7 @@ class DrainTest {
         }
     }
 
-    /** Clients enqueue more than they dequeue, and then all drain. A fault puts an element at the wrong end, or twice. */
+    /** Clients enqueue more than they dequeue, then all drain. A fault puts an element at the wrong end, or twice. */
     private static String run(Random random, int clients, int operations, double faults) {
         StringBuilder log = new StringBuilder();
         Deque<Integer> queue = new ArrayDeque<>();

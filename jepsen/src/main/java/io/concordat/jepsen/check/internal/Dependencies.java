@@ -121,7 +121,7 @@ public abstract class Dependencies {
         return Optional.empty();
     }
 
-    /** The readers of one version precede those {@code later} writers that were called after the event {@code since}. */
+    /** The readers of one version precede the {@code later} writers that were called after the event {@code since}. */
     final void overwritten(
             DependencyGraph graph, Object key, List<Operation> readers, DependencyGraph.Sequence later, int since) {
         Supplier<String> reason = () -> "it read key " + text(key) + " before the next one updated it";
