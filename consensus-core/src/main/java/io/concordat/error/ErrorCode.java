@@ -166,8 +166,8 @@ public enum ErrorCode {
             Outcome.UNKNOWN,
             false,
             1,
-            "The command was executed. Its reply was acknowledged, and is no longer stored.",
-            "The client is faulty: please report it."),
+            "The request was executed, but its reply is too large to send or is no longer stored.",
+            "Do not repeat a command. If the reply is too large, return less or raise limits.peer-frame-bytes."),
     GAP(Outcome.REFUSED, true, 1, "Earlier commands of the session are missing.", "The client sends them again."),
     SESSION_UNKNOWN(Outcome.REFUSED, false, 1, "The session was never opened, or has ended.", "Open a new session."),
     SESSION_STALE(

@@ -192,7 +192,10 @@ public final class ConfigKeys {
                     USUAL.bundleBytes(),
                     "The largest bundle of commands. It also limits the size of one command."),
             limit("bundle-commands", USUAL.bundleCommands(), "The most commands in one bundle."),
-            limit("batch-bytes", USUAL.batchBytes(), "The largest batch, which is the content of one log entry."),
+            limit(
+                    "batch-bytes",
+                    USUAL.batchBytes(),
+                    "The largest batch (the content of one log entry). A larger bundle gets a batch of its own."),
             limit(
                     "peer-window-bytes",
                     USUAL.peerWindowBytes(),
