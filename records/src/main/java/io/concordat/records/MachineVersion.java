@@ -4,7 +4,6 @@ import java.lang.reflect.AnnotatedElement;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,11 +40,7 @@ record MachineVersion(@Nullable String name) {
         }
     }
 
-    /** Whether it lacks {@code type}, one of its components or constants, or an interface that makes it a case. */
-    boolean lacksPartOf(Class<?> type) {
-        Stream<AnnotatedElement> members = Stream.of(type.isRecord() ? type.getRecordComponents() : type.getFields());
-        return lacks(type)
-                || members.anyMatch(this::lacks)
-                || Arrays.stream(type.getInterfaces()).anyMatch(this::lacksPartOf);
+    boolean lacksPartOfEnum(Class<?> type) {
+        return lacks(type) || Arrays.stream(type.getFields()).anyMatch(this::lacks);
     }
 }

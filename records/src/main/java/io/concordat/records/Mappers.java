@@ -50,7 +50,7 @@ final class Mappers {
                 .accessorNaming(ComponentsOnly.naming())
                 .addHandler(new FormerSealedTypes())
                 .addModule(new SimpleModule("components").setSerializerModifier(new ComponentsOnly(form, version)))
-                .addModule(new SimpleModule("constants").setDeserializerModifier(new LaterConstants(version)))
+                .addModule(new SimpleModule("versions").setDeserializerModifier(new LaterValues(version)))
                 .addModule(new ScalarTypes())
                 .addModule(new OptionalTypes())
                 .addModule(new SetsAndMaps(form))

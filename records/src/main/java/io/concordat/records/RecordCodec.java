@@ -8,7 +8,6 @@ import io.concordat.api.Codec;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,14 +43,14 @@ public final class RecordCodec<T> implements Codec<T> {
     private final ObjectReader reader;
     private final Map<Form, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final MachineVersion version;
-    private final List<Class<?>> parts;
     private final Map<String, RecordCodec<T>> byVersion = new ConcurrentHashMap<>();
 
     private RecordCodec(Class<T> type, MachineVersion version) {
         ObjectMapper mapper = Mappers.create(type, Form.PLAIN, version);
-        TypeCheck check = new TypeCheck(mapper);
-        check.check(mapper.constructType(type), type.getSimpleName());
-        this.parts = check.classes();
+        if (version.name() == null) {
+            // An earlier version has only parts of this type, and may see a sealed interface without cases.
+            new TypeCheck(mapper).check(mapper.constructType(type), type.getSimpleName());
+        }
         this.version = version;
         this.type = type;
         this.reader = mapper.readerFor(type);
@@ -80,11 +79,9 @@ public final class RecordCodec<T> implements Codec<T> {
      */
     @Override
     public RecordCodec<T> asOf(String machineVersion) {
-        RecordCodec<T> whole = of(type);
-        return whole.byVersion.computeIfAbsent(machineVersion, name -> {
-            MachineVersion earlier = new MachineVersion(name);
-            return whole.parts.stream().anyMatch(earlier::lacksPartOf) ? new RecordCodec<>(type, earlier) : whole;
-        });
+        // Always a codec of its own: marks can lie in types that only Jackson finds, behind its annotations.
+        return of(type).byVersion
+                .computeIfAbsent(machineVersion, name -> new RecordCodec<>(type, new MachineVersion(name)));
     }
 
     /**
@@ -102,14 +99,17 @@ public final class RecordCodec<T> implements Codec<T> {
             return DeepStack.ifNeeded(() -> write(value));
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
-                    "a " + value.getClass().getName() + " cannot be encoded" + inVersion() + ": " + explain(e), e);
+                    "a " + value.getClass().getName() + " cannot be encoded" + inVersion(value) + ": " + explain(e), e);
         }
     }
 
-    private String inVersion() {
-        return version.name() == null
-                ? ""
-                : " in version " + version.name() + ", which lacks what a later @Since marks";
+    /** Throws as the whole codec does if no version can encode the value. */
+    private String inVersion(T value) {
+        if (version.name() == null) {
+            return "";
+        }
+        Bytes unused = of(type).encode(value);
+        return " in version " + version.name() + ", which lacks what a later @Since marks";
     }
 
     private Bytes write(T value) throws IOException {

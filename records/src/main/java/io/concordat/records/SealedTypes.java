@@ -37,12 +37,13 @@ class SealedTypes extends JacksonAnnotationIntrospector {
     }
 
     /** Also of a record itself, so that it is written alike as itself and as its interface. */
-    private static boolean named(Class<?> type) {
+    private boolean named(Class<?> type) {
         if (Classes.inJdk(type)) {
             return NAMED_IN_JDK.contains(type);
         }
         return hasCases(type)
-                || Arrays.stream(Classes.declared(type).getInterfaces()).anyMatch(SealedTypes::hasCases);
+                || Arrays.stream(Classes.declared(type).getInterfaces())
+                        .anyMatch(each -> hasCases(each) && !version.lacks(each));
     }
 
     /** An enum whose constants have bodies is sealed too (JLS 8.9). */

@@ -1,5 +1,6 @@
 package io.concordat.records;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -19,6 +20,9 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,16 +60,12 @@ final class TypeCheck {
         });
     }
 
-    /** All types that {@link #check} has found in its root. */
-    List<Class<?>> classes() {
-        return seen.stream().<Class<?>>map(JavaType::getRawClass).toList();
-    }
-
     private void visit(JavaType type, String path, Map<JavaType, String> paths) {
         if (!seen.add(type)) {
             return;
         }
         BeanDescription bean = mapper.getSerializationConfig().introspectClassAnnotations(type);
+        checkMarks(type, bean.getClassInfo(), path);
         if (!customized(bean.getClassInfo())) {
             if (type.isMapLikeType()) {
                 checkKey(type.getKeyType(), path);
@@ -137,6 +137,31 @@ final class TypeCheck {
 
     private static boolean customized(Annotated annotated) {
         return annotated.hasAnnotation(JsonDeserialize.class) || annotated.hasAnnotation(JsonSerialize.class);
+    }
+
+    /** A mark without effect would let version 1 give other results in the new program than in the old one. */
+    private static void checkMarks(JavaType type, AnnotatedClass annotated, String path) {
+        Class<?> raw = type.getRawClass();
+        for (Field field : Classes.inJdk(raw) ? new Field[0] : raw.getDeclaredFields()) {
+            if (field.isAnnotationPresent(Since.class)
+                    && (customized(annotated) || !(raw.isEnum() || (raw.isRecord() && !hasOtherCreator(annotated))))) {
+                throw refusal(
+                        path,
+                        type,
+                        "@Since has no effect on " + field.getName() + "; mark only enum constants, and components of"
+                                + " records that Jackson builds with their canonical constructor");
+            }
+        }
+    }
+
+    private static boolean hasOtherCreator(AnnotatedClass record) {
+        Class<?>[] canonical = Arrays.stream(record.getRawType().getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new);
+        return record.getFactoryMethods().stream().anyMatch(each -> each.hasAnnotation(JsonCreator.class))
+                || record.getConstructors().stream()
+                        .anyMatch(each -> each.hasAnnotation(JsonCreator.class)
+                                && !Arrays.equals(each.getAnnotated().getParameterTypes(), canonical));
     }
 
     private void checkKey(JavaType key, String path) {

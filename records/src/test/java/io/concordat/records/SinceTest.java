@@ -3,6 +3,11 @@ package io.concordat.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
@@ -10,6 +15,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +39,12 @@ class SinceTest {
         enum Ask implements Request {
             COUNT
         }
+
+        record Job(Daily first) {}
+
+        record Daily(int hour) {}
+
+        record Retry(int times) {}
     }
 
     sealed interface Request {}
@@ -105,7 +117,7 @@ class SinceTest {
         }
         assertThat(CODEC.asOf("9").decode(CODEC.encode(CHAINED)))
                 .isEqualTo(new Add("a", Kind.PRINT, 0, null, Optional.empty()));
-        assertThat(CODEC.asOf("1").asOf("10")).isSameAs(CODEC);
+        assertThat(CODEC.asOf("1").asOf("10")).isSameAs(CODEC.asOf("10"));
     }
 
     @Test
@@ -115,6 +127,101 @@ class SinceTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("cannot be encoded in version 1");
         }
+    }
+
+    record Weights(Map<Kind, Integer> byKind) {}
+
+    record Wrapped(@JsonValue Kind kind) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes({@JsonSubTypes.Type(Listed.Old.class), @JsonSubTypes.Type(Listed.Later.class)})
+    sealed interface Listed {
+        record Old(int number) implements Listed {}
+
+        @Since("2")
+        record Later(int number) implements Listed {}
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+    interface Open {
+        @Since("2")
+        record Later(int number) implements Open {}
+    }
+
+    @Test
+    void aMarkCountsWhereverItsTypeIsUsed() throws Exception {
+        assertOnlyVersionTwoReads(Weights.class, new Weights(Map.of(Kind.FAX, 1)));
+        assertOnlyVersionTwoReads(Wrapped.class, new Wrapped(Kind.FAX));
+        assertOnlyVersionTwoReads(Listed.class, new Listed.Later(1));
+        assertOnlyVersionTwoReads(Open.class, new Open.Later(1));
+        RecordCodec<Listed> listed = RecordCodec.of(Listed.class);
+        assertThat(listed.asOf("1").encode(new Listed.Old(1))).isEqualTo(listed.encode(new Listed.Old(1)));
+    }
+
+    private static <T> void assertOnlyVersionTwoReads(Class<T> type, T value) throws MalformedException {
+        RecordCodec<T> codec = RecordCodec.of(type);
+        Bytes bytes = codec.encode(value);
+        assertThat(codec.asOf("2").decode(bytes)).isEqualTo(value);
+        assertThatThrownBy(() -> codec.asOf("1").decode(bytes), "%s", value).isInstanceOf(MalformedException.class);
+    }
+
+    record Job(Daily first, @Since("2") Optional<Schedule> then) {}
+
+    @Since("2")
+    sealed interface Schedule {}
+
+    @Since("2")
+    record Never() implements Schedule {}
+
+    record Daily(int hour) implements Schedule {}
+
+    record Retry(int times, @Since("2") Optional<Pause> pause) {}
+
+    sealed interface Pause {
+        @Since("2")
+        record Fixed(int millis) implements Pause {}
+    }
+
+    @Test
+    void aLaterComponentMayHaveASealedTypeWhoseCasesAreAllNew() {
+        assertThat(RecordCodec.of(Retry.class).asOf("1").encode(new Retry(3, Optional.empty())))
+                .isEqualTo(RecordCodec.of(OldProgram.Retry.class).encode(new OldProgram.Retry(3)));
+    }
+
+    @Test
+    void anOldRecordKeepsItsBytesWhenItJoinsALaterInterface() throws Exception {
+        Bytes old = RecordCodec.of(OldProgram.Job.class).encode(new OldProgram.Job(new OldProgram.Daily(7)));
+        Job job = new Job(new Daily(7), Optional.empty());
+        assertThat(RecordCodec.of(Job.class).asOf("1").encode(job)).isEqualTo(old);
+        assertThat(RecordCodec.of(Job.class).asOf("2").decode(old)).isEqualTo(job);
+    }
+
+    static final class Bean {
+        @Since("2")
+        public int priority;
+    }
+
+    record Created(String id, @Since("2") int priority) {
+        @JsonCreator
+        static Created of(@JsonProperty("priority") int priority, @JsonProperty("id") String id) {
+            return new Created(id, priority);
+        }
+    }
+
+    @Test
+    void aMarkThatCannotTakeEffectIsRefused() {
+        for (Class<?> type : List.of(Bean.class, Created.class)) {
+            assertThatThrownBy(() -> RecordCodec.of(type), "%s", type)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll("@Since", "priority");
+        }
+    }
+
+    @Test
+    void aValueThatNoVersionCanWriteIsNotBlamedOnAMark() {
+        assertThatThrownBy(() -> CODEC.asOf("1").encode(new Add("\ud800", Kind.MAIL, 0, null, Optional.empty())))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageNotContaining("@Since");
     }
 
     private static Bytes ask(StateMachine machine, Request request) {

@@ -11,24 +11,31 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import java.io.IOException;
 
-/** Refuses the enum constants that a version lacks, as values and as the keys of maps. */
+/** Refuses the classes and the enum constants that a version lacks, as values and as the keys of maps. */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but a mapper is never serialized here.
-final class LaterConstants extends BeanDeserializerModifier {
+final class LaterValues extends BeanDeserializerModifier {
     private final MachineVersion version;
 
-    LaterConstants(MachineVersion version) {
+    LaterValues(MachineVersion version) {
         this.version = version;
+    }
+
+    /** {@link SealedTypes} hides later cases only where no annotation of Jackson names them. */
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> plain) {
+        return version.lacks(bean.getBeanClass()) ? new Checking(plain) : plain;
     }
 
     @Override
     public JsonDeserializer<?> modifyEnumDeserializer(
             DeserializationConfig config, JavaType type, BeanDescription bean, JsonDeserializer<?> plain) {
-        return version.lacksPartOf(type.getRawClass()) ? new Checking(plain) : plain;
+        return version.lacksPartOfEnum(type.getRawClass()) ? new Checking(plain) : plain;
     }
 
     @Override
     public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer plain) {
-        if (!type.isEnumType() || !version.lacksPartOf(type.getRawClass())) {
+        if (!type.isEnumType() || !version.lacksPartOfEnum(type.getRawClass())) {
             return plain;
         }
         return new KeyDeserializer() {
@@ -42,6 +49,10 @@ final class LaterConstants extends BeanDeserializerModifier {
     private Object checked(Object value) throws IOException {
         if (value instanceof Enum<?> constant && version.lacksConstant(constant)) {
             throw new IOException("version " + version.name() + " does not have the constant " + constant.name());
+        }
+        if (value != null && version.lacks(Classes.declared(value.getClass()))) {
+            throw new IOException("version " + version.name() + " does not have "
+                    + value.getClass().getSimpleName());
         }
         return value;
     }
