@@ -9,6 +9,7 @@ import io.concordat.feed.internal.FeedPage;
 import io.concordat.feed.internal.FeedPiece;
 import io.concordat.feed.internal.FeedPosition;
 import io.concordat.feed.internal.FeedQuestion;
+import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class FeedSource {
     private final ClusterClient client;
     private final ClientContext context;
     private final long epoch;
+    private final long afterIndex;
     private final Runnable changed;
     private final Backoff backoff;
 
@@ -34,18 +36,22 @@ final class FeedSource {
     private int failures;
     /** Whether the node is known to take the question. An older one would close the connection, which others share. */
     private boolean understands;
+    /** Whether its last page has ended before the listener's first index. Then its status is asked for next. */
+    private boolean executedTooLittle;
 
+    private boolean lacksFirstIndex;
     private boolean serves;
     private @Nullable ClientException refusal;
     /** Small after a failure: the pages of many listeners may have overfilled the connection. */
     private int pageBytes = FeedPiece.BYTES;
 
-    /** {@code changed} runs after each answer and each failure. */
-    FeedSource(int node, ClusterClient client, long epoch, Runnable changed) {
+    /** {@code afterIndex}: as the listener has passed it. {@code changed} runs after each answer and each failure. */
+    FeedSource(int node, ClusterClient client, long epoch, long afterIndex, Runnable changed) {
         this.node = node;
         this.client = client;
         this.context = client.context;
         this.epoch = epoch;
+        this.afterIndex = afterIndex;
         this.changed = changed;
         this.backoff = new Backoff(FIRST_PAUSE_NANOS, context.random);
         this.pausedUntil = context.now();
@@ -66,6 +72,11 @@ final class FeedSource {
         return serves;
     }
 
+    /** Whether the voter was ready, and its log still ended before the index after which the listener has begun. */
+    boolean lacksFirstIndex() {
+        return lacksFirstIndex;
+    }
+
     /** Null unless its last question was refused for a reason that waiting does not remove. */
     @Nullable
     ClientException refusal() {
@@ -74,9 +85,13 @@ final class FeedSource {
 
     void ask(FeedPosition from, Consumer<FeedPage> received) {
         int group = context.setup.group();
-        if (!understands) {
+        if (!understands || executedTooLittle) {
             // This index is never reached, so the node does not hash its state.
-            send(id -> Messages.status(group, id, Long.MAX_VALUE, 0), 0, this::checkRelease);
+            send(id -> Messages.status(group, id, Long.MAX_VALUE, 0), 0, answer -> {
+                StatusReply status = ((Answer.StatusAnswer) answer).status();
+                checkRelease(status);
+                checkLog(status);
+            });
             return;
         }
         askedAt = context.now();
@@ -108,14 +123,26 @@ final class FeedSource {
     }
 
     /** Nodes name their release since 0.4, which is also the first that serves changes. */
-    private void checkRelease(Answer answer) {
-        understands = !((Answer.StatusAnswer) answer).status().getRelease().isEmpty();
+    private void checkRelease(StatusReply status) {
+        understands = !status.getRelease().isEmpty();
         if (!understands) {
             failed(new ClientException(
                     ErrorCode.WRONG_VERSION,
                     "it runs release 0.3 or older, which cannot send changes to clients; install 0.4 or later on the"
                             + " members"));
         }
+    }
+
+    /**
+     * Only a status after an unsuccessful wait counts, because the first one may be older than the listener's index. A
+     * member that is not ready may have lost its log, or may not have received it yet.
+     */
+    private void checkLog(StatusReply status) {
+        lacksFirstIndex = executedTooLittle
+                && status.getReadyKnown()
+                && status.getConditionsCount() == 0
+                && Math.max(status.getLastIndex(), status.getCommitIndex()) < afterIndex;
+        executedTooLittle = false;
     }
 
     private void answered(Answer.AdminAnswer answer, Consumer<FeedPage> received) {
@@ -139,6 +166,8 @@ final class FeedSource {
         serves = true;
         refusal = null;
         failures = 0;
+        executedTooLittle = page.executed() < afterIndex;
+        lacksFirstIndex &= executedTooLittle;
         pageBytes = page.more() ? Math.min(FeedPage.MOST_BYTES, 4 * pageBytes) : pageBytes;
         if (page.pieces().isEmpty() && page.dropped() == 0) {
             // A busy group has many batches without changes, and a liar could answer at once for ever.

@@ -30,17 +30,20 @@ final class RemoteFeed {
 
     private final ClusterClient client;
     private final ClientContext context;
+    private final long afterIndex;
     private final FeedTally tally;
     private final FeedDelivery delivery;
     private final WakeUp wakeUp;
     private List<FeedSource> sources = List.of();
     private long epoch = -1;
+    private int quorum;
     private long suppliedAt;
     private long refusedSince = NOT_REFUSED;
 
     private RemoteFeed(ClusterClient client, String group, long afterIndex, Changes.Listener listener) {
         this.client = client;
         this.context = client.context;
+        this.afterIndex = afterIndex;
         this.tally = new FeedTally(afterIndex);
         this.delivery = new FeedDelivery(context, group, listener, this::advance);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::advance);
@@ -65,6 +68,7 @@ final class RemoteFeed {
             followEpoch();
             takeVouched();
             endIfRefused();
+            endIfIndexIsForeign();
         }
         if (delivery.isOver()) {
             sources.forEach(FeedSource::stop);
@@ -90,9 +94,10 @@ final class RemoteFeed {
             byzantine = roster.byzantine();
         }
         tally.follow(voters.size(), byzantine ? FaultModel.of(true).tolerated(voters.size()) : 0);
+        quorum = FaultModel.of(byzantine).quorum(voters.size());
         sources.forEach(FeedSource::stop);
         sources = voters.stream()
-                .map(node -> new FeedSource(node, client, newest, this::advance))
+                .map(node -> new FeedSource(node, client, newest, afterIndex, this::advance))
                 .toList();
         refusedSince = NOT_REFUSED;
     }
@@ -136,6 +141,19 @@ final class RemoteFeed {
         if (!served && client.followsEpochs()) {
             // All voters that this client knows may have been replaced.
             client.follower().waiting();
+        }
+    }
+
+    /**
+     * A committed entry is in the log of a correct voter of every quorum. So an index that a quorum lacks comes from
+     * another history, and waiting for it would silently skip all changes up to that index.
+     */
+    private void endIfIndexIsForeign() {
+        if (sources.stream().filter(FeedSource::lacksFirstIndex).count() >= quorum) {
+            delivery.end(new ClientException(
+                    ErrorCode.USAGE,
+                    "the group has never reached index " + afterIndex + ". If the cluster was restored or created"
+                            + " again since that index was stored, load the state again and listen after its index"));
         }
     }
 

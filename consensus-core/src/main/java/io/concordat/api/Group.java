@@ -45,7 +45,8 @@ public interface Group {
      * <p>The members keep only their newest changes ({@code changes.kept-bytes}). A listener that needs older ones gets
      * {@link Changes.Listener#gap}. Returns at once; {@link Subscription#ended} tells when and why it has ended.
      *
-     * @param afterIndex the last index that the caller has processed; 0 for all from the beginning
+     * @param afterIndex the last index that the caller has processed; 0 for all from the beginning. An index that the
+     *     group has never reached, such as one from before a restore, ends the subscription after some seconds
      */
     default Subscription listen(long afterIndex, Changes.Listener listener) {
         throw new UnsupportedOperationException("this view of the group " + name() + " receives no changes");

@@ -119,6 +119,23 @@ class RemoteListenerTest {
     }
 
     @Test
+    void anIndexThatTheGroupHasNeverReachedEndsTheSubscription() throws Exception {
+        try (TestCluster cluster = TestCluster.raft(1).host("g", Lengths::new).start()) {
+            TypedGroup<Long, String> group = cluster.group("g", CODEC);
+            Recorder listener = new Recorder();
+            submit(group, 1);
+            Subscription current = group.listen(0, listener);
+            listener.expect("1=1");
+            Subscription resumed = group.listen(listener.last, new Recorder());
+
+            assertEnds(group.listen(5_000, listener), "USAGE", "never reached index 5000", "restored");
+
+            assertThat(current.ended()).isNotDone();
+            assertThat(resumed.ended()).isNotDone();
+        }
+    }
+
+    @Test
     void aListenerThatBlocksHoldsNothingUpAndGetsAGap() throws Exception {
         try (TestCluster cluster = TestCluster.raft(1)
                 .set("changes.kept-bytes", "512KiB")
