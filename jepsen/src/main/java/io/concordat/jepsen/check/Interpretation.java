@@ -13,6 +13,7 @@ import io.concordat.jepsen.model.CollectionModels.QueueOrStack;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.RegisterModels.Register;
+import io.concordat.jepsen.model.internal.Bank;
 import io.concordat.jepsen.model.internal.DrainedQueue;
 import io.concordat.jepsen.model.internal.MicroOperation;
 import io.concordat.jepsen.model.internal.Transactions;
@@ -226,6 +227,9 @@ public final class Interpretation {
         if (verdict == Validity.VALID && lacksValues()) {
             return List.of("no successful operation has a :value, so the verdict says nothing about the system");
         }
+        if (verdict == Validity.VALID && lacksMoney()) {
+            return List.of("no read shows any money, so all of it may be lost. Give the total with --initial");
+        }
         if (verdict == Validity.UNKNOWN) {
             return List.of();
         }
@@ -319,6 +323,15 @@ public final class Interpretation {
                 && history.operations().stream()
                         .allMatch(o -> o.argument() == null
                                 && (o.result() == null || HistoryBuilder.ABSENT.equals(o.result())));
+    }
+
+    /** The total is then taken to be 0, which every such read has. */
+    private boolean lacksMoney() {
+        return model instanceof Bank
+                && choices.initial == null
+                && history.operations().stream()
+                        .filter(o -> o.f().equals("read") && o.result() != null)
+                        .allMatch(read -> Bank.sum(read).signum() == 0);
     }
 
     private boolean pairsMayBeOwners() {

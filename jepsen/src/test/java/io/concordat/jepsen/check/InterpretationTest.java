@@ -344,6 +344,16 @@ class InterpretationTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"{} | true", "nil | true", "{0 0, 1 0} | true", "{0 6, 1 4} | false"})
+    void aBankInWhichNoReadShowsMoneyGetsANote(String read, boolean noted) throws IOException {
+        String operations = "transfer; {:from 0 :to 1 :amount 1}; nil / read; nil; " + read;
+        List<String> notes = history("bank", operations).build().notes(Validity.VALID, budget());
+        assertThat(notes.stream().anyMatch(note -> note.contains("--initial"))).isEqualTo(noted);
+    }
+
+    @ParameterizedTest
     @CsvSource({"kv, put, get", "set, add, read", "counter, add, read", "fifo-queue, enqueue, dequeue"})
     void anAbsentResultFitsOnlyAnEmptyObject(String model, String update, String query) throws IOException {
         String nothing = query + "; nil; nil";
