@@ -281,6 +281,7 @@ final class RocksStore implements FileLog {
 
         private static final long WAL_BYTES = 192 << 20;
         private static final long CACHE_BYTES = 16 << 20;
+        private static final int OPEN_FILES_FOR_READING = 512;
 
         private final LRUCache cache = new LRUCache(CACHE_BYTES);
         private final Options options = new Options();
@@ -327,7 +328,9 @@ final class RocksStore implements FileLog {
                     .setKeepLogFileNum(2)
                     .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
             if (logs != null) {
-                options.setDbLogDir(logs.toString());
+                // Without a limit, RocksDB opens a fully compacted store in a mode whose get misses every value in a
+                // blob file (facebook/rocksdb#12503).
+                options.setDbLogDir(logs.toString()).setMaxOpenFiles(OPEN_FILES_FOR_READING);
             }
         }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,21 @@ class RocksCleanerTest {
 
             assertThat(bytes(log)).isLessThan(1 << 20);
             assertThat(store.get(key(count))).isEqualTo(value);
+        }
+    }
+
+    @Test
+    void aLargeValueCanBeReadFromAStoppedStoreThatIsFullyCompacted(@TempDir Path home) throws Exception {
+        Path log = home.resolve("log");
+        Bytes value = Bytes.wrap(new byte[RocksStore.BLOB_BYTES]);
+        try (RocksStore store = RocksStore.open(log, false)) {
+            write(store, new Change.Put(key(1), value));
+            flush(store);
+            flush(store);
+        }
+
+        try (RocksStore store = RocksStore.openReadOnly(log, home)) {
+            assertThat(store.get(key(1))).isEqualTo(value);
         }
     }
 }
