@@ -40,8 +40,11 @@ build_scratch() {
   echo "$sources" > "$SCRATCH/built"
 }
 
-# What no bug is planted in: the libraries of all modules.
-libraries() { paste -d: "$SCRATCH"/*/target/tests-classpath | tr : '\n' | grep '\.jar$' | grep -v "^$SCRATCH/" | sort -u | paste -sd:; }
+# What no bug is planted in: the libraries of all modules. Those of the program come first, because some modules are tested with
+# the oldest version of a library that they support, which the others cannot use.
+libraries() {
+  paste -d: "$SCRATCH"/{cli,*}/target/tests-classpath | tr : '\n' | grep '\.jar$' | grep -v "^$SCRATCH/" | awk '!seen[$0]++' | paste -sd:
+}
 launcher() { printf '%s\n' "$SCRATCH"/target/junit-platform-launcher-*.jar; }
 
 base_classes() {
@@ -66,7 +69,7 @@ header() {
 # all bugs that it is the control of. A test that the bug's file names is "MODULE CLASS#METHOD".
 named_tests() {
   local name test bug bugs=$1
-  [ "$1" != harmless-engine ] || bugs=$(planted HUQWLNA)
+  [ "$1" != harmless-engine ] || bugs=$(planted HUQWLNAC)
   name=$(sed -E 's/^harmless$/[RSX][0-9]{2}[a-z]?/; s/^harmless-pbft$/P[0-9]{2}[a-z]?/; s/^harmless-engine$/H[0-9]{2}[a-z]?/; s/([a-z])$/\1?/' <<< "$1")
   (cd "$SCRATCH" && {
     grep -lrE "[ _]${name}_" --include='*Test.java' */src/test/java
