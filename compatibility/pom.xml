@@ -18,6 +18,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- As Spring Boot 3.0 manages them. -->
     <spring-boot.version>3.0.13</spring-boot.version>
+    <spring-integration.version>6.0.9</spring-integration.version>
     <netty.version>4.1.101.Final</netty.version>
     <micrometer.version>1.10.13</micrometer.version>
     <jackson.version>2.14.3</jackson.version>
@@ -25,6 +26,7 @@
     <!-- As other libraries of such a program bring them. -->
     <protobuf.version>3.21.9</protobuf.version>
     <bouncycastle.version>1.73</bouncycastle.version>
+    <shedlock.version>5.0.1</shedlock.version>
   </properties>
   <dependencies>
     <dependency>
@@ -47,6 +49,24 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator</artifactId>
       <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
@@ -37,7 +38,8 @@ class OldestLibrariesTest {
     record Booking(String seat, long cents, List<String> extras) {}
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    // Spring Integration is here without the libraries that it needs itself.
+    @EnableAutoConfiguration(exclude = IntegrationAutoConfiguration.class)
     static class Application {}
 
     @Test
