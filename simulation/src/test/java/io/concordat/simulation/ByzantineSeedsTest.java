@@ -76,9 +76,10 @@ class ByzantineSeedsTest {
     void twoByzantineReplicasOfFourBreakAgreementAndTheInvariantsDetectIt() {
         Simulation simulation = with(2, ByzantineHosts.parse("equivocating-proposal+double-vote"))
                 .faults("none")
-                .time(Duration.ofSeconds(2));
+                .time(Duration.ofMillis(100));
         boolean detected = false;
-        for (long seed = 1; seed <= 12 && !detected; seed++) {
+        // One of the two must be the primary, and its two batches must reach different correct replicas.
+        for (long seed = 1; seed <= 100 && !detected; seed++) {
             detected = simulation.run(seed).violations().stream()
                     .anyMatch(violation -> violation.invariant().equals("log-matching"));
         }

@@ -12,7 +12,9 @@ import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +41,7 @@ class StoreChangeTest {
         LogTail tail = filled(data, from);
         List<Path> crashed = new ArrayList<>();
         try (DataDirectory directory = DataDirectory.open(data, CLUSTER, 1)) {
-            StoreChange.Step crash = () -> crashed.add(CrashTest.copy(data, temporary.resolve("at-" + crashed.size())));
+            StoreChange.Step crash = () -> crashed.add(copyOfOneMoment(data));
             new StoreChange(directory, StoredNode.SEGMENT_BYTES, crash).run(to);
         }
         assertThat(crashed).hasSizeGreaterThan(6);
@@ -52,6 +54,19 @@ class StoreChangeTest {
             assertThat(OfflineVerify.verify(copy, Limits.DEFAULTS).mismatches()).isEmpty();
             // The operator may insist, or take the setting back.
             assertWhole(copy, step % 2 == 0 ? to : from, tail);
+        }
+    }
+
+    /** The segment log prepares its next file in the background, and may rename it during a copy. */
+    private Path copyOfOneMoment(Path data) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return CrashTest.copy(data, Files.createTempDirectory(temporary, "crashed"));
+            } catch (NoSuchFileException | UncheckedIOException renamed) {
+                if (attempt == 5) {
+                    throw renamed;
+                }
+            }
         }
     }
 
