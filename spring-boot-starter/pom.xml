@@ -8,6 +8,7 @@
   </parent>
   <artifactId>concordat-spring-boot-starter</artifactId>
   <name>Concordat Spring Boot starter</name>
+  <description>Starts a member or a client in Spring Boot, and offers its locks to ShedLock and Spring Integration.</description>
   <properties>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.0.6</spring-boot4.version>

@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
@@ -154,6 +155,9 @@ final class TutorialShell implements AutoCloseable {
     private AutoCloseable service(Class<?> program, String[] arguments) {
         SpringApplication application = new SpringApplication(new DefaultResourceLoader(project), program);
         application.setRegisterShutdownHook(false);
+        // The project has no Spring Integration. This module has its jar, but not the libraries that the jar needs.
+        application.setDefaultProperties(
+                Map.of("spring.autoconfigure.exclude", IntegrationAutoConfiguration.class.getName()));
         ClassLoader before = ClassUtils.overrideThreadContextClassLoader(project);
         try {
             return application.run(arguments);
