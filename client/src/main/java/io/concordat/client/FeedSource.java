@@ -99,7 +99,7 @@ final class FeedSource {
         send(
                 id -> Messages.operation(group, id, NodeOperations.CHANGES, question.encode()),
                 FeedQuestion.LONGEST_WAIT.toNanos(),
-                answer -> answered((Answer.AdminAnswer) answer, received));
+                answer -> answered((Answer.AdminAnswer) answer, from, received));
     }
 
     private void send(IdempotentRequests.FrameFactory question, long waitNanos, Consumer<Answer> then) {
@@ -145,7 +145,7 @@ final class FeedSource {
         executedTooLittle = false;
     }
 
-    private void answered(Answer.AdminAnswer answer, Consumer<FeedPage> received) {
+    private void answered(Answer.AdminAnswer answer, FeedPosition from, Consumer<FeedPage> received) {
         if (client.followsEpochs() && (answer.epoch() != epoch || client.epoch() != epoch)) {
             // In another epoch the voters, their keys, the protocol and this client's rights may all differ.
             failed(new ClientException(ErrorCode.NOT_READY, "it is in epoch " + answer.epoch()));
@@ -169,11 +169,19 @@ final class FeedSource {
         executedTooLittle = page.executed() < afterIndex;
         lacksFirstIndex &= executedTooLittle;
         pageBytes = page.more() ? Math.min(FeedPage.MOST_BYTES, 4 * pageBytes) : pageBytes;
-        if (page.pieces().isEmpty() && page.dropped() == 0) {
+        if (isAboutEarlierChanges(page, from)) {
+            // Only a liar sends this. It would be asked again at once, and could fill the client's link.
+            pausedUntil = context.now() + LONGEST_PAUSE_NANOS;
+        } else if (page.pieces().isEmpty() && page.dropped() == 0) {
             // A busy group has many batches without changes, and a liar could answer at once for ever.
             pausedUntil = askedAt + FIRST_PAUSE_NANOS / 4;
         }
         received.accept(page);
+    }
+
+    private static boolean isAboutEarlierChanges(FeedPage page, FeedPosition from) {
+        return (page.dropped() != 0 && page.dropped() < from.index())
+                || page.pieces().stream().anyMatch(piece -> piece.position().isBefore(from));
     }
 
     private void failed(ClientException why) {

@@ -89,6 +89,17 @@ class RemoteFeedTest {
     }
 
     @Test
+    void aMemberThatRepeatsOldChangesCannotKeepTheClientBusy() {
+        IntStream.rangeClosed(1, 4).forEach(node -> nodes.node(node).changes = page("a"));
+        listen();
+        nodes.run(MOMENT);
+        assertThat(seen).containsExactly("a");
+        nodes.received.clear();
+        nodes.run(Duration.ofSeconds(2));
+        assertThat(nodes.received.size()).isLessThanOrEqualTo(3 * 4);
+    }
+
+    @Test
     void anAnswerOfALaterEpochIsNotCountedByTheRuleOfTheOldOne() {
         nodes = new ChangingNodes("raft", 4);
         IntStream.rangeClosed(2, 4).forEach(node -> nodes.node(node).silent = true);
