@@ -59,7 +59,7 @@ class ChangedClusterTest {
                             "config set raft.election-timeout soon", "a duration",
                             "config set jvm.heap 1GiB", "node.toml",
                             "config set protocol pbft", "4 voters",
-                            "config set services counter", "only be added",
+                            "config set services counter", "only be extended",
                             "config set tls false", "cannot change",
                             "member promote 9", "not among the members [1, 2, 3]",
                             "member add --host a,b", "not a host",
