@@ -224,7 +224,7 @@ class UsersTest {
         assertThat(root.ask(
                         "UserChangePassword",
                         "name: 'token' hashedPassword: '" + base64(hash.replace("$04$", "$31$")) + "'"))
-                .contains("with a cost from 4 to 12");
+                .contains("with a cost from 4 to 14");
     }
 
     private static String base64(String text) {

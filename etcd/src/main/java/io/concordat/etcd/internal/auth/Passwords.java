@@ -9,6 +9,7 @@ import io.concordat.etcd.internal.wire.StoredAccounts.StoredUser;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Hashes and checks passwords with bcrypt, as etcd does. Thread-safe; the work runs in a {@link HashQueue}. */
 public final class Passwords {
-    /** bcrypt would ignore the rest. */
+    /** bcrypt ignores the rest. New passwords may not be longer, but older releases of etcd have stored such ones. */
     static final int MAX_BYTES = 72;
 
     private static final int COST = 10;
     private static final int SALT_BYTES = 16;
     /** A higher cost would let one login hold the queue for seconds. */
-    private static final Pattern USABLE = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-2])\\$[./A-Za-z0-9]{53}");
+    private static final Pattern USABLE = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-4])\\$[./A-Za-z0-9]{53}");
     /** No user has this name. */
     private static final String NEW_PASSWORDS = "";
 
@@ -85,7 +86,7 @@ public final class Passwords {
     private static EtcdException unusable() {
         return new EtcdException(
                 EtcdException.INVALID_ARGUMENT,
-                "concordat: hashedPassword is not the base64 of a bcrypt hash with a cost from 4 to 12");
+                "concordat: hashedPassword is not the base64 of a bcrypt hash with a cost from 4 to 14");
     }
 
     public boolean hasRescue() {
@@ -99,13 +100,17 @@ public final class Passwords {
             throw new EtcdException(
                     EtcdException.UNKNOWN, "auth: authentication failed, password was given for no password user");
         }
-        byte[] bytes = utf8(password);
-        if (bytes.length > MAX_BYTES) {
-            return CompletableFuture.completedFuture(false);
+        String hash = user.getHash().toStringUtf8();
+        if (rescue == null && !hash.isEmpty() && !USABLE.matcher(hash).matches()) {
+            // Only a snapshot of etcd can bring such a hash.
+            throw new EtcdException(
+                    EtcdException.UNKNOWN,
+                    "concordat: the password of this user is not stored as a bcrypt hash with a cost from 4 to 14."
+                            + " Set it again with `etcdctl user passwd`. For root, first " + RescuePassword.ADVICE);
         }
-        return queue.submit(
-                user.getName(),
-                () -> matches(user.getHash().toStringUtf8(), bytes) || (rescue != null && matches(rescue, bytes)));
+        byte[] whole = utf8(password);
+        byte[] bytes = Arrays.copyOf(whole, Math.min(whole.length, MAX_BYTES));
+        return queue.submit(user.getName(), () -> matches(hash, bytes) || (rescue != null && matches(rescue, bytes)));
     }
 
     private boolean matches(String hash, byte[] password) {
