@@ -47,6 +47,7 @@ final class Catchup {
     private long emptySlotsSince = Long.MIN_VALUE; // a monotonic clock may be negative
     private long beatAt = Long.MIN_VALUE;
     private int ticksSinceBeat;
+    private boolean newConnection;
     private long executedAtBeat;
     private int sources;
     private long tickedAt;
@@ -122,10 +123,12 @@ final class Catchup {
         tickedAt = core.now();
         Complaints complaints = changer.complaints();
         // Counted in ticks, so that a member that is short of CPU sends fewer beats.
-        boolean due = ++ticksSinceBeat * PrimaryMonitor.TICK_NANOS >= core.config.beatNanos();
-        if (!(due && !idle(waiting || complaints != null)) && core.now() - beatAt < core.config.idleBeatNanos()) {
+        boolean due = ++ticksSinceBeat * PrimaryMonitor.TICK_NANOS >= core.config.beatNanos()
+                && !idle(waiting || complaints != null);
+        if (!due && !newConnection && core.now() - beatAt < core.config.idleBeatNanos()) {
             return;
         }
+        newConnection = false;
         beatAt = core.now();
         ticksSinceBeat = 0;
         if (complaints != null) {
@@ -273,9 +276,10 @@ final class Catchup {
         return next == null ? null : next.decided();
     }
 
-    /** An answer that was under way on the last connection is lost. */
+    /** An answer that was under way on the last connection is lost, and the peer needs a beat to become ready. */
     void connected() {
         pauseLeft = 0;
+        newConnection = true;
     }
 
     /** An answer of a megabyte takes a while. Asking others meanwhile would only fill the links. */

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.Vote;
+import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.MemberProgress;
 import java.util.List;
@@ -44,6 +46,20 @@ class RetransmissionTest {
         group.member(4).step(new Event.PeerConnected(2, 1, 1));
         group.pass(100);
         assertThat(group.executed()).containsOnly(2L);
+    }
+
+    @Test
+    void anIdleMemberSendsABeatWithTheFirstTickAfterANewConnection() {
+        group.pass(700);
+        group.sent.clear();
+        group.member(4).step(new Event.PeerConnected(2, 1, 1));
+
+        group.pass(20);
+
+        assertThat(group.sent)
+                .filteredOn(flight -> flight.to() == 2 && flight.message() instanceof Beat)
+                .extracting(Flight::from)
+                .containsExactly(4);
     }
 
     @Test

@@ -50,14 +50,28 @@ final class Follower implements RoleState {
         deadline = core.now() + core.electionTimeout();
     }
 
+    /**
+     * At the first tick. A replica that has waited for its turn has received messages meanwhile, so that wait counts as
+     * silence of a leader. The other members may get their turns at the same moment, and must not all campaign at once.
+     */
+    private void startTimer(long now) {
+        deadline = core.startedAt() + core.electionTimeout();
+        if (core.firstLeader == core.self && core.term() == 0) {
+            deadline = now;
+        } else if (deadline < now) {
+            deadline = soon();
+        }
+    }
+
+    private long soon() {
+        return core.now() + core.random.nextLong(RaftConfig.RESET_WAIT_NANOS);
+    }
+
     @Override
     public Transition tick() {
         long now = core.now();
         if (deadline == UNSET) {
-            restartTimer();
-            if (core.firstLeader == core.self && core.term() == 0) {
-                deadline = now;
-            }
+            startTimer(now);
         }
         reads.tick(now, core.timeout.nanos());
         if (core.leader.node() != 0) {
@@ -322,8 +336,7 @@ final class Follower implements RoleState {
     @Override
     public void unreachable(int node, boolean reset) {
         if (reset && node == core.leader.node() && deadline != UNSET) {
-            long soon = core.now() + core.random.nextLong(RaftConfig.RESET_WAIT_NANOS);
-            deadline = Math.min(deadline, soon);
+            deadline = Math.min(deadline, soon());
         }
     }
 }

@@ -31,6 +31,7 @@ final class RaftCore {
     final ApplyCursor applying;
     private boolean avoidsLeading;
     private long now = Long.MIN_VALUE;
+    private long startedAt;
     private boolean full;
     private long storedWhileFull;
     private long lastWriteNanos;
@@ -65,8 +66,14 @@ final class RaftCore {
         return now;
     }
 
+    /** The time of the first event. */
+    long startedAt() {
+        return startedAt;
+    }
+
     void now(long nanos) {
         if (now == Long.MIN_VALUE) {
+            startedAt = nanos;
             leader.started(nanos, firstLeader != 0);
         }
         now = nanos;

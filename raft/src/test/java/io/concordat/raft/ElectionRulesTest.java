@@ -258,6 +258,20 @@ class ElectionRulesTest {
     }
 
     @Test
+    void theWaitForATurnCountsAsSilenceOfALeader() {
+        TestCluster c = TestCluster.started(3, 1);
+        c.at(1).step(new Event.PeerConnected(2, 1, 1));
+        c.now += 100 * TestCluster.TICK;
+
+        for (int tick = 0; tick < 6; tick++) {
+            c.at(1).step(new Event.Tick());
+            c.now += TestCluster.TICK;
+        }
+
+        assertThat(c.at(1).role()).isEqualTo(Role.CANDIDATE);
+    }
+
+    @Test
     void R20_aReplicaWithAShortLogOrAStalledDiskStartsNoElection() {
         Bench shortLog = new Bench(3, new Recovery.ShortLog(2, 5), 2, 1);
         shortLog.tick(400);

@@ -34,7 +34,6 @@ import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.Configurations;
-import io.concordat.transport.Frame;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,11 +96,7 @@ final class CrowdedCluster {
                         .with(plan -> plan.changes = Set.of()),
                 1);
         world.network.admit((a, b) -> true);
-        world.network.observe((from, to, frame) -> {
-            if (frame.kind() == Frame.Kind.PEER && frame.group() > 0 && frame.group() < groups) {
-                member(from).sentAt[frame.group()] = now();
-            }
-        });
+        world.network.observe((from, to, frame) -> {}); // the invariants know only the groups of the plan
         for (int node = 1; node <= world.plan.nodes; node++) {
             members.add(new Member(node));
         }
@@ -134,13 +129,10 @@ final class CrowdedCluster {
         return millisUntil("all are ready", () -> members.stream().allMatch(each -> each.notReady() == 0));
     }
 
-    /** Half a second after the start: a group that has had no turn on any member, if there is one. */
+    /** Half a second after the start: the group that is last in the queues of all members, if they have queues. */
     int waitingGroup() {
         pass(500);
-        return IntStream.range(5, groups)
-                .filter(group -> members.stream().allMatch(each -> each.sentAt[group] == 0))
-                .max()
-                .orElse(groups - 1);
+        return groups - 1;
     }
 
     void slowMachine(int group, long millis) {
@@ -237,7 +229,6 @@ final class CrowdedCluster {
         final int number;
         final SimulatedDisk disk;
         private final NodeClock clock;
-        private final long[] sentAt = new long[groups];
         Incarnation process;
         ReplicaHost host;
 

@@ -73,7 +73,8 @@ public final class Quiescence {
             withdraw();
             state = present;
             since = now;
-        } else if (announced == null && !state.isEmpty() && now - since >= steadyNanos) {
+        }
+        if (announced == null && !state.isEmpty() && now - since >= steadyNanos) {
             announced = new QuiescentGroup(context.groupId(), hash(), wake);
             heartbeats.announce(announced, context.parts().loop, restNanos);
         }

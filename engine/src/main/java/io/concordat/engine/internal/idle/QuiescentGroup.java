@@ -1,7 +1,9 @@
 package io.concordat.engine.internal.idle;
 
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A group's place in the shared heartbeats, for as long as its state stays. {@link SharedHeartbeats} guards it. */
 final class QuiescentGroup {
@@ -12,6 +14,7 @@ final class QuiescentGroup {
     final SortedMap<Integer, Long> lastReports = new TreeMap<>();
 
     private final Runnable wake;
+    private final SortedSet<Integer> confirmed = new TreeSet<>();
     private boolean disturbed;
     private long watchedUntil;
 
@@ -35,6 +38,13 @@ final class QuiescentGroup {
         if (!disturbed) {
             disturbed = true;
             watchedUntil = watched;
+            wake.run();
+        }
+    }
+
+    /** A peer has begun to report this state, so the replica may be able to sleep. Wakes it once for each peer. */
+    void confirm(int node) {
+        if (confirmed.add(node)) {
             wake.run();
         }
     }

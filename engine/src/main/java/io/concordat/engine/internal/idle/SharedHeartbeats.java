@@ -144,6 +144,12 @@ public final class SharedHeartbeats {
                 group.disturb(ranAt);
             }
         });
+        states.forEach((id, state) -> {
+            QuiescentGroup group = own.get(id);
+            if (group != null && group.state == state) {
+                group.confirm(node);
+            }
+        });
         peer.states = states;
         peer.digest = states.values().stream().mapToLong(Long::longValue).sum();
     }
