@@ -440,12 +440,7 @@ public final class GroupMachine {
 
     private boolean isFast(Bundle bundle) {
         try {
-            for (Bytes command : bundle.commands()) {
-                if (!user.isFast(command)) {
-                    return false;
-                }
-            }
-            return true;
+            return user.areFast(bundle.commands());
         } catch (MalformedException e) {
             return true; // refused without execution
         }
@@ -458,7 +453,7 @@ public final class GroupMachine {
 
     /** As {@link StateMachine#isFast}. */
     public boolean isFast(Bytes query) {
-        return user.isFast(query);
+        return user.areFast(List.of(query));
     }
 
     /** Why the key {@code client} may not ask {@code query} in this epoch; null if it may. */

@@ -10,6 +10,7 @@ import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
 import java.io.InputStream;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -187,10 +188,17 @@ public final class UserMachine {
         }
     }
 
-    /** As {@link StateMachine#isFast}; false when the machine throws. */
-    boolean isFast(Bytes request) {
+    /** As {@link StateMachine#isFast}; false when the machine throws. A guard for each would cost more than it asks. */
+    boolean areFast(List<Bytes> requests) {
         try {
-            return calls.reading("isFast", () -> machine.isFast(request));
+            return calls.reading("isFast", () -> {
+                for (Bytes request : requests) {
+                    if (!machine.isFast(request)) {
+                        return false;
+                    }
+                }
+                return true;
+            });
         } catch (MachineFailure e) {
             calls.report(e, moment.index(), "The request is treated as one that is not fast.");
             return false;
