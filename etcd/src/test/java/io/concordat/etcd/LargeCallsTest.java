@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -88,6 +89,24 @@ class LargeCallsTest {
                     .hasSize(6)
                     .allMatch(kv -> kv.getValue().equals(LARGE)));
         }
+    }
+
+    @Test
+    void aWriteThatWouldScanTheStoreThousandsOfTimesIsRefused() {
+        for (int part = 0; part < 3; part++) {
+            client.txn(IntStream.range(100 * part, 100 * part + 100)
+                    .mapToObj(i -> "success { request_put { key: 'k" + i + "' } }")
+                    .collect(Collectors.joining()));
+        }
+        String compare = "compare { key: 'k' range_end: 'l' target: VERSION result: GREATER version: 0 }";
+        String delete = "success { request_delete_range { key: 'k' range_end: 'l' } }";
+        String put = "success { request_put { key: 'z' } }";
+        for (String scan : List.of(compare, delete)) {
+            assertThat(client.txn(put + ("success { request_txn {" + scan.repeat(64) + "} }").repeat(63)))
+                    .startsWith("INVALID_ARGUMENT")
+                    .contains("split it");
+        }
+        assertThat(client.txn(compare.repeat(128) + delete)).contains("deleted: 300");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.state.Permit;
 import io.concordat.etcd.internal.state.Requests;
 import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.state.WriteScans;
 import io.concordat.etcd.internal.wire.Kv.CompactionRequest;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.Done;
@@ -84,7 +85,14 @@ final class KvCalls {
             return read(request);
         }
         Requests.checkSize(request);
-        return write(request, (view, reply) -> view.answer(request, reply));
+        BiFunction<StoreView, StoreReply, Answer> answer = (view, reply) -> view.answer(request, reply);
+        WriteScans scanned = new WriteScans(request);
+        if (!scanned.needsCheck()) {
+            return write(request, answer);
+        }
+        return caller.local(permit -> permit.check(request))
+                .thenAcceptAsync(view -> scanned.check(view.history()), scans)
+                .thenCompose(passed -> write(request, answer));
     }
 
     private CompletableFuture<Answer> write(TxnRequest request, BiFunction<StoreView, StoreReply, Answer> answer) {

@@ -63,6 +63,11 @@ public final class History {
         return index.cursor(range, (key, versions) -> versions.before(limit));
     }
 
+    /** How many keys a scan of the range passes, including deleted ones that are not cleared yet. */
+    long indexed(KeyRange range) {
+        return index.cursor(range, (key, versions) -> versions).count();
+    }
+
     boolean scanPlaces(KeyRange range, Place limit, Predicate<Place> visitor) {
         return index.scan(range, (key, versions) -> {
             Place place = versions.before(limit);
