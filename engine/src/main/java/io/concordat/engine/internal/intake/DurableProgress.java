@@ -25,6 +25,7 @@ public final class DurableProgress {
     private long applying;
     private LogTail handed;
     private long submitted;
+    private long submittedAtTick;
     private long synced;
 
     /** A write in flight, and the lowest index whose entry it puts or removes. */
@@ -107,6 +108,16 @@ public final class DurableProgress {
         while (!waiting.isEmpty() && waiting.peekFirst().ioSeq() <= synced) {
             waiting.removeFirst().then().run();
         }
+    }
+
+    /**
+     * At each tick: whether a write is unsynced that was already submitted at the last tick. Under load the next write
+     * comes sooner than that, and takes a deferrable one along.
+     */
+    public boolean overdueAtTick() {
+        boolean overdue = synced < submittedAtTick;
+        submittedAtTick = submitted;
+        return overdue;
     }
 
     /** The last synced write. */

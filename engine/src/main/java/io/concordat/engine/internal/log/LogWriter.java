@@ -80,6 +80,7 @@ public final class LogWriter {
     private final Object gate = new Object();
     private final Queue<Submission> queue = new ArrayDeque<>(); // under gate
     private boolean awake; // under gate: the loop has or will get a task that looks at the queue
+    private boolean due; // under gate: something in the queue must not wait for a later write
     private @Nullable Completion closing; // under gate
     private List<RecordLog> ending = List.of(); // under gate: logs whose last watermark says that they were closed
 
@@ -264,6 +265,7 @@ public final class LogWriter {
     private void wakeAfter(Runnable change) {
         synchronized (gate) {
             change.run();
+            due = true;
             if (awake) {
                 return;
             }
@@ -287,16 +289,17 @@ public final class LogWriter {
         }
     }
 
-    /** Everything that waits, up to a bound in bytes; an empty take puts the writer to sleep. */
+    /** Everything that waits, up to a bound in bytes, unless all is deferrable. An empty take puts the writer to sleep. */
     private List<Submission> take() {
         List<Submission> taken = new ArrayList<>();
         synchronized (gate) {
             long bytes = 0;
-            for (Submission s = queue.peek(); s != null && (taken.isEmpty() || bytes < DRAIN_BYTES); s = queue.peek()) {
-                queue.remove();
+            while (due && !queue.isEmpty() && bytes < DRAIN_BYTES) {
+                Submission s = queue.remove();
                 taken.add(s);
                 bytes += size(s.write());
             }
+            due &= !queue.isEmpty();
             awake = !taken.isEmpty();
         }
         return taken;

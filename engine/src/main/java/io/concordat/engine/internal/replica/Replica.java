@@ -449,7 +449,9 @@ public final class Replica extends ReplicaLoop {
                 applier.pauses.since(due);
                 protocol.keepLogAfter(listener.neededAfter());
                 step(new Event.Tick());
-                context.writer().flush();
+                if (progress.overdueAtTick()) {
+                    context.writer().flush();
+                }
                 gate.releaseIfRoom();
                 batcher.tick(now, listener::progressOfLearners);
                 refreshStatus();

@@ -69,6 +69,19 @@ class LogWriterTest {
     }
 
     @Test
+    void aPatientWriteThatArrivesDuringASyncGetsNoSyncOfItsOwn() throws Exception {
+        LogFixture node = started();
+        node.append(1, 1).written();
+        node.appendPatiently(1).written();
+        disk.finish(0);
+        node.written();
+        assertThat(disk.asked).containsExactly("log 1");
+
+        node.append(1, 1).written();
+        assertThat(disk.asked).containsExactly("log 1", "log 2");
+    }
+
+    @Test
     void theWatermarkOfADrainIsWrittenBesideTheNextAndNeverBefore() throws Exception {
         LogFixture node = started();
         node.append(1, 2).written();
