@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
@@ -155,15 +157,23 @@ final class TutorialShell implements AutoCloseable {
     private AutoCloseable service(Class<?> program, String[] arguments) {
         SpringApplication application = new SpringApplication(new DefaultResourceLoader(project), program);
         application.setRegisterShutdownHook(false);
-        // The project has no Spring Integration. This module has its jar, but not the libraries that the jar needs.
-        application.setDefaultProperties(
-                Map.of("spring.autoconfigure.exclude", IntegrationAutoConfiguration.class.getName()));
+        application.setDefaultProperties(Map.of("spring.autoconfigure.exclude", ofOptionalJars()));
         ClassLoader before = ClassUtils.overrideThreadContextClassLoader(project);
         try {
             return application.run(arguments);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
+    }
+
+    /**
+     * The auto-configurations of Spring Integration and of Spring Boot 4's health. The project has neither. This module
+     * compiles against their jars, but lacks the libraries that they need.
+     */
+    private String ofOptionalJars() {
+        return ImportCandidates.load(AutoConfiguration.class, project).getCandidates().stream()
+                .filter(name -> name.contains(".boot.health.") || name.contains(".integration."))
+                .collect(Collectors.joining(","));
     }
 
     private void kill(List<String> variables) throws Exception {
