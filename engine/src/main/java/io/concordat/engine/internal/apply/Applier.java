@@ -10,6 +10,7 @@ import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.context.GroupCounters;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaStart;
@@ -409,7 +410,7 @@ public final class Applier {
     public void recall(Bytes session, long number, Consumer<@Nullable Executed> then) {
         onLoopOr(() -> then.accept(null), () -> {
             CachedReply reply = machine().reply(session, number);
-            ExecutedRuns.Run run = replies.runWith(session, number);
+            ExecutedRuns.Run run = context.parts().runs.with(session, number);
             then.accept(
                     reply == null || run == null || standing.outvoted()
                             ? null
@@ -495,6 +496,7 @@ public final class Applier {
             EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
             queries.refuseWaiting();
             awaited.missAll();
+            context.parts().runs.epochEnded();
             left = true;
             machine = null;
             stop();

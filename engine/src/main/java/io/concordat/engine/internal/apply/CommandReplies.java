@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.apply;
 
 import io.concordat.batch.Bundle;
-import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
+import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.execution.BundleResult;
@@ -14,18 +14,15 @@ import io.concordat.protocol.Effect;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Sends the results and events of executed batches to the clients that wait here. Confined to the applying loop. */
 final class CommandReplies {
-    /** Bundles for whose commands receipts are given. */
-    private static final int STORED_RUNS = 4_096;
-
     private final ClientFrames frames;
     private final Routes routes;
     private final StateStanding standing;
     private final Supplier<Effect.RoleChanged> role;
     private final ExecutedRuns runs;
+    private final boolean givesReceipts;
     private final ExecutedNumbers numbers = new ExecutedNumbers();
     private final boolean everyMember;
     private final int mostBytes;
@@ -35,7 +32,8 @@ final class CommandReplies {
         this.routes = routes;
         this.standing = context.parts().standing;
         this.role = role;
-        this.runs = new ExecutedRuns(context.setup().protocol().proofs().certifies() ? STORED_RUNS : 0);
+        this.runs = context.parts().runs;
+        this.givesReceipts = context.setup().protocol().proofs().certifies();
         this.everyMember = context.everyMember();
         this.mostBytes = context.mostReplyBytes();
     }
@@ -46,7 +44,9 @@ final class CommandReplies {
     }
 
     void executed(BundleResult result, long index, GroupMachine machine) {
-        runs.executed(result, index);
+        if (givesReceipts) {
+            runs.executed(result, index);
+        }
         if (everyMember) {
             numbers.executed(result);
         }
@@ -76,11 +76,6 @@ final class CommandReplies {
         if (sendsEvents()) {
             events.forEach(this::send);
         }
-    }
-
-    /** Where this command was executed; null if that is not stored. */
-    ExecutedRuns.@Nullable Run runWith(Bytes session, long number) {
-        return runs.with(session, number);
     }
 
     private void reply(BundleResult result, long index, GroupMachine machine) {

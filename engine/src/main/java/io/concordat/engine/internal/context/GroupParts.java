@@ -23,6 +23,7 @@ public final class GroupParts {
     public final FirstEpochPeers firstPeers;
     public final StateStanding standing;
     public final RepairPauses repairPauses = new RepairPauses();
+    public final ExecutedRuns runs = new ExecutedRuns();
 
     /** Called after each change of role, term, leader or readiness. They must not block. */
     public final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();

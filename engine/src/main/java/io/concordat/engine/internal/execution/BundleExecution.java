@@ -216,7 +216,7 @@ final class BundleExecution {
             return BundleResult.executed(bundle, (int) (session.next - firstNumber), results, fresh.firstNumber());
         }
         return known > 0
-                ? BundleResult.of(bundle, known, earlier.toBytes())
+                ? BundleResult.executed(bundle, known, earlier.toBytes(), firstNumber + known)
                 : BundleResult.failed(bundle, ErrorCode.BUSY, "acknowledge replies and events first");
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     again
  * @param error why the bundle as a whole has no results, or null
  * @param results the payload of a REPLIES frame: per command u8 outcome, u32 length, bytes
- * @param origin null unless this bundle has made the state machine execute commands. It is not sent
+ * @param origin null unless these are the results of commands. It is not sent
  */
 public record BundleResult(
         Bytes session,

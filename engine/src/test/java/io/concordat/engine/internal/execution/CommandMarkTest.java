@@ -7,6 +7,7 @@ import io.concordat.change.internal.EpochSettings;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.execution.BundleResult.Origin;
 import org.junit.jupiter.api.Test;
 
@@ -47,12 +48,31 @@ class CommandMarkTest {
     void X21_receiptsNameOnlyTheBundleFromWhichACommandWasExecuted() {
         openIn(4);
         Bundle executed = client.commands(1, COMMAND);
+        Bundle twin = client.commands(1, TWIN);
         Bundle longer = client.commands(1, TWIN, "next");
 
-        assertThat(machine.apply(entries.entry(1, executed, client.commands(1, TWIN), longer))
-                        .results())
+        assertThat(machine.apply(entries.entry(1, executed, twin, longer)).results())
                 .extracting(BundleResult::origin)
-                .containsExactly(new Origin(executed.digest(), 1), null, new Origin(longer.digest(), 2));
+                .containsExactly(
+                        new Origin(executed.digest(), 1), new Origin(twin.digest(), 2), new Origin(longer.digest(), 2));
+    }
+
+    @Test
+    void X22_inALaterEpochOnlyTheExecutedBundleGetsAReceiptAgain() {
+        openIn(4);
+        ExecutedRuns runs = new ExecutedRuns();
+        Bundle executed = client.commands(1, COMMAND);
+        runs.executed(resultOf(executed), 10);
+        runs.epochEnded();
+        runs.epochEnded();
+
+        runs.executed(resultOf(client.commands(1, TWIN)), 20);
+        assertThat(runs.with(client.session(), 1)).isNull();
+
+        runs.executed(resultOf(executed), 21);
+        runs.executed(resultOf(executed), 22);
+        assertThat(runs.with(client.session(), 1))
+                .isEqualTo(new ExecutedRuns.Run(client.session(), 1, 2, 21, executed.digest()));
     }
 
     private void openIn(int revision) {
@@ -67,7 +87,10 @@ class CommandMarkTest {
     }
 
     private String run(Bundle bundle) {
-        return TestGroup.describe(
-                machine.apply(entries.entry(1, bundle)).results().get(0));
+        return TestGroup.describe(resultOf(bundle));
+    }
+
+    private BundleResult resultOf(Bundle bundle) {
+        return machine.apply(entries.entry(1, bundle)).results().get(0);
     }
 }

@@ -1,0 +1,70 @@
+package io.concordat.engine.internal.context;
+
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.Hash;
+import io.concordat.engine.internal.execution.BundleResult;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * From which bundle recent commands were executed, for receipts. Other bundles may hold other commands under the same
+ * numbers, also in the same batch.
+ *
+ * <p>Voters prove only batches of their own epoch. So a run of an earlier epoch counts again when the very same bundle
+ * is repeated in this one. The mark of a stored reply would not do, because a client can make another command that has
+ * the same checksum. Confined to the applying loop.
+ */
+public final class ExecutedRuns {
+    /** Bundles for whose commands receipts are given. */
+    private static final int MOST = 4_096;
+
+    private final Deque<Run> runs = new ArrayDeque<>();
+    /** By bundle, oldest first. */
+    private final Map<Hash, Run> ofEarlierEpochs = new LinkedHashMap<>();
+
+    /** The commands from {@code first} to before {@code end}, executed from {@code bundle} in batch {@code index}. */
+    public record Run(Bytes session, long first, long end, long index, Hash bundle) {}
+
+    public void executed(BundleResult result, long index) {
+        BundleResult.Origin origin = result.origin();
+        if (origin == null) {
+            return;
+        }
+        Run earlier = ofEarlierEpochs.remove(origin.bundle());
+        if (earlier != null) {
+            add(new Run(earlier.session, earlier.first, earlier.end, index, earlier.bundle));
+        }
+        long end = result.firstNumber() + result.count();
+        if (origin.firstNumber() < end) {
+            // Compact: a slice would keep the whole frame in memory.
+            add(new Run(result.session().compact(), origin.firstNumber(), end, index, origin.bundle()));
+        }
+    }
+
+    private void add(Run run) {
+        runs.addLast(run);
+        if (runs.size() > MOST) {
+            runs.removeFirst();
+        } else if (runs.size() + ofEarlierEpochs.size() > MOST) {
+            ofEarlierEpochs.remove(ofEarlierEpochs.keySet().iterator().next());
+        }
+    }
+
+    public void epochEnded() {
+        runs.forEach(run -> ofEarlierEpochs.put(run.bundle, run));
+        runs.clear();
+    }
+
+    /** Null if this epoch has no such run, or it is no longer stored. */
+    public @Nullable Run with(Bytes session, long number) {
+        for (Run run : runs) {
+            if (number >= run.first && number < run.end && run.session.equals(session)) {
+                return run;
+            }
+        }
+        return null;
+    }
+}
