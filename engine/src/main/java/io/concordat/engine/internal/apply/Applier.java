@@ -418,18 +418,18 @@ public final class Applier {
         });
     }
 
+    /** Where every member takes bundles, a copy often arrives after its commands were executed. A hint. */
+    public boolean mayRepeat(Bundle bundle) {
+        return replies.mayRepeat(bundle);
+    }
+
     /**
-     * Where every member takes bundles, a copy often arrives after its commands were executed. It is answered from the
-     * stored replies and not ordered again. For any other bundle, {@code order} runs: at once, or on the applying loop.
+     * Answers such a copy from the stored replies, over the route of its session. If that is not possible, {@code
+     * order} runs on the applying loop.
      */
-    public void answerIfExecuted(Arrival arrival, Runnable order) {
-        // A bundle that found no room is not verified.
-        if (arrival.held() == null || !replies.mayRepeat(arrival.bundle())) {
-            order.run();
-            return;
-        }
+    public void repeat(Arrival arrival, Runnable order) {
         onLoopOr(order, () -> {
-            if (replies.repeat(arrival.bundle(), arrival.from(), machine())) {
+            if (replies.repeat(arrival.bundle(), machine())) {
                 arrival.taken().run();
                 arrival.giveBack();
             } else {

@@ -11,7 +11,6 @@ import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.intake.PendingBundles.Routes;
 import io.concordat.engine.internal.intake.PendingBundles.SessionKey;
 import io.concordat.protocol.Effect;
-import io.concordat.transport.Transport.ClientConnection;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -63,10 +62,10 @@ final class CommandReplies {
     }
 
     /** Answers a late copy of executed commands from the stored replies. Returns whether it could. */
-    boolean repeat(Bundle bundle, ClientConnection to, GroupMachine machine) {
+    boolean repeat(Bundle bundle, GroupMachine machine) {
         BundleResult result = standing.outvoted() ? null : machine.storedResult(bundle);
         if (result != null) {
-            send(result, machine.appliedIndex(), to);
+            reply(result, machine.appliedIndex(), machine);
         }
         return result != null;
     }
@@ -83,7 +82,9 @@ final class CommandReplies {
         if (route == null || standing.outvoted()) {
             return;
         }
-        send(result, index, route.connection());
+        for (BundleResult part : result.parts(mostBytes)) {
+            route.connection().send(frames.replies(part, index, role.get().leader()));
+        }
         if (sendsEvents() && result.error() == null && route.greet()) {
             // A reconnected client may have missed events that were sent over its old connection.
             for (SessionEvents events : machine.unacknowledgedEvents(result.session())) {
@@ -94,12 +95,6 @@ final class CommandReplies {
 
     private boolean sendsEvents() {
         return !standing.outvoted() && (everyMember || role.get().role().leads());
-    }
-
-    private void send(BundleResult result, long index, ClientConnection to) {
-        for (BundleResult part : result.parts(mostBytes)) {
-            to.send(frames.replies(part, index, role.get().leader()));
-        }
     }
 
     private void send(SessionEvents events) {

@@ -96,6 +96,11 @@ public final class Batcher {
         }
     }
 
+    /** See {@link PendingBundles#route}. */
+    public boolean route(Arrival arrival) {
+        return pending.route(arrival);
+    }
+
     private void add(Entry entry) {
         if (leads()) {
             queue.add(entry);

@@ -124,6 +124,16 @@ public final class PendingBundles {
         return entry;
     }
 
+    /** Routes the session of a bundle that is not admitted to its connection. Returns false if there is no room. */
+    boolean route(Arrival arrival) {
+        SessionKey key = SessionKey.of(arrival.bundle());
+        boolean room = routes.roomFor(key, arrival.from(), sessions::containsKey);
+        if (room) {
+            routes.put(key, arrival.from());
+        }
+        return room;
+    }
+
     /** A bundle refused here was executed through another member: its client does not send it again. */
     private void agreed(SessionKey key, Bundle bundle) {
         if (!refusedFrom.isEmpty() && bundle.kind() == Bundle.Kind.COMMANDS) {

@@ -69,11 +69,26 @@ final class ClientRequests implements Admission.Owner {
 
     @Override
     public void bundle(Arrival arrival) {
-        to.applier.answerIfExecuted(arrival, () -> order(arrival));
+        // A bundle that found no room is not verified.
+        boolean late = arrival.held() != null && to.applier.mayRepeat(arrival.bundle());
+        onLoop(arrival, late ? this::repeat : this::order);
+    }
+
+    /** A late copy takes no slot. Like any bundle, it shows where the session wants its next replies and events. */
+    private void repeat(Arrival arrival) {
+        if (to.batcher.route(arrival)) {
+            to.applier.repeat(arrival, () -> onLoop(arrival, this::order));
+        } else {
+            order(arrival);
+        }
     }
 
     private void order(Arrival arrival) {
-        replica.postHere(() -> to.batcher.bundle(arrival, replica.now()), () -> {
+        to.batcher.bundle(arrival, replica.now());
+    }
+
+    private void onLoop(Arrival arrival, Consumer<Arrival> handler) {
+        replica.postHere(() -> handler.accept(arrival), () -> {
             arrival.taken().run();
             if (left) {
                 arrival.from().send(context.frames().refused(arrival.bundle(), CHANGING));
@@ -86,7 +101,7 @@ final class ClientRequests implements Admission.Owner {
         Budget held = new Budget(Long.MAX_VALUE);
         held.add(bundle.encoded().length());
         Arrival arrival = new Arrival(new OwnConnection(bundle.clientKey()), bundle, held, Arrival.NEVER, () -> {});
-        replica.post(() -> to.batcher.bundle(arrival, replica.now()));
+        replica.post(() -> order(arrival));
     }
 
     @Override
