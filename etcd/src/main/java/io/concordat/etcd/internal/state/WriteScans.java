@@ -12,7 +12,7 @@ import java.util.List;
  * front checks this, so logged commands keep their results.
  */
 public final class WriteScans {
-    /** About a second of work. */
+    /** Each key costs some microseconds. */
     private static final long MOST_KEYS = 1_000_000;
 
     private final List<KeyRange> ranges = new ArrayList<>();
