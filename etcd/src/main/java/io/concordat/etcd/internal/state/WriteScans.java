@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * The ranges that a writing transaction makes every member scan while the whole group waits: those of its compares and
- * deletes, in all branches. Nested transactions can name the whole store thousands of times in a small request. Only the
- * front checks this, so logged commands keep their results.
+ * deletes, in all branches. Nested transactions can name the whole store thousands of times in a small request. Only
+ * the front checks this, so logged commands keep their results.
  */
 public final class WriteScans {
     /** Each key costs some microseconds. */
