@@ -289,7 +289,7 @@ public final class LogWriter {
         }
     }
 
-    /** Everything that waits, up to a bound in bytes, unless all is deferrable. An empty take puts the writer to sleep. */
+    /** What waits, up to a bound in bytes, unless all is deferrable. An empty take puts the writer to sleep. */
     private List<Submission> take() {
         List<Submission> taken = new ArrayList<>();
         synchronized (gate) {
