@@ -8,7 +8,8 @@ import java.nio.channels.FileChannel;
 
 /**
  * Reads a file that holds the data of one service and is no backup of a cluster, such as the snapshot of a system that
- * the service replaces. {@code concordat restore} makes a new cluster from such a file.
+ * the service replaces. {@code concordat restore} makes a new cluster from such a file, and
+ * {@code concordat verify} checks it.
  */
 public interface DumpReader {
     /** How many bytes {@link #recognizes} gets, unless the file is shorter. */
@@ -23,7 +24,8 @@ public interface DumpReader {
      * @param state empty
      * @param agreed the settings of the new cluster
      * @throws MalformedException if the file is damaged
-     * @throws IllegalArgumentException if its content does not fit these settings. The message names a remedy
+     * @throws IllegalArgumentException if the file is intact, but its content does not fit these settings. The message
+     *     names a remedy
      */
     void read(FileChannel file, KeyedState state, Settings agreed) throws IOException, MalformedException;
 }

@@ -90,7 +90,12 @@ public final class RestoreCommand extends ResultCommand {
     @Override
     public Integer call() throws IOException {
         Warnings warnings = new Warnings();
-        return report(ClusterImport.accepts(file) ? imported(warnings) : restored(warnings), warnings);
+        if (ClusterImport.accepts(file)) {
+            String content = "it has the data of " + file + ", but native clients need new keys and rights";
+            return report(imported(warnings), content, warnings);
+        }
+        RestoredCluster made = restored(warnings);
+        return report(made, BackupCommand.upTo(made.indexes()) + ". Give clients the new cluster.toml", warnings);
     }
 
     private RestoredCluster imported(Warnings warnings) throws IOException {
@@ -123,7 +128,7 @@ public final class RestoreCommand extends ResultCommand {
         return restore.into(directory);
     }
 
-    private int report(RestoredCluster made, Warnings warnings) throws IOException {
+    private int report(RestoredCluster made, String content, Warnings warnings) throws IOException {
         String advice = GroupSize.advice(made.protocol(), made.nodes().size());
         if (!advice.isEmpty()) {
             Output.say("note: " + advice + ".");
@@ -136,9 +141,7 @@ public final class RestoreCommand extends ResultCommand {
         output.result(
                 facts,
                 "made " + directory + ": " + made.nodes().size() + " nodes, " + made.protocol() + "; "
-                        + BackupCommand.upTo(made.indexes())
-                        + ". Give clients the new cluster.toml. Start it when the old cluster has stopped and its"
-                        + " leases have ended"
+                        + content + ". Start it when the old cluster has stopped and its leases have ended"
                         + members.directories().stream()
                                 .map(line -> "\n" + line)
                                 .collect(Collectors.joining()));

@@ -15,6 +15,7 @@ import io.concordat.files.InputFile;
 import io.concordat.files.NodeFile;
 import io.concordat.node.Json;
 import io.concordat.node.internal.restore.BackupSnapshots;
+import io.concordat.node.internal.restore.ServiceDump;
 import io.concordat.remote.Backup;
 import io.concordat.remote.Protocols;
 import io.concordat.storage.DurableFiles;
@@ -50,7 +51,8 @@ public final class VerifyCommand extends ResultCommand {
     @Parameters(
             paramLabel = "DIR/node-I|FILE",
             converter = PathArguments.Source.class,
-            description = "A node's directory, a backup, or a file of proofs; - for stdin.")
+            description = "A node's directory, a backup, a file from `etcdctl snapshot save`, or a file of proofs;"
+                    + " - for stdin.")
     private Path home = Path.of("");
 
     @Option(
@@ -72,6 +74,10 @@ public final class VerifyCommand extends ResultCommand {
         if (!Files.isDirectory(home)) {
             try (InputFile file = InputFile.open(home)) {
                 file.refuseTerminal();
+                ServiceDump dump = ServiceDump.of(file);
+                if (dump != null) {
+                    return dump(dump);
+                }
                 return BackupFile.isBackup(file) ? backup(file) : proofs(file);
             }
         }
@@ -123,6 +129,14 @@ public final class VerifyCommand extends ResultCommand {
         output.facts(
                 "ok",
                 Json.object("ok", true, "bytes", whole.bytes(), "epoch", whole.epoch(), "groups", whole.indexes()));
+        return 0;
+    }
+
+    private int dump(ServiceDump dump) throws IOException {
+        Map<String, Object> result =
+                Json.object("ok", true, "bytes", dump.input().whole().size(), "service", dump.service());
+        dump.verify().ifPresent(misfit -> result.put("toRestore", misfit));
+        output.facts("ok", result);
         return 0;
     }
 

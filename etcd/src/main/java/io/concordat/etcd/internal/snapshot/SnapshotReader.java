@@ -48,7 +48,7 @@ public final class SnapshotReader implements DumpReader {
             // Twice as much leaves room for the history.
             long needed = store.bytes() / MIB + 1;
             throw new IllegalArgumentException("its keys need " + needed + "MiB, and the quota is " + quota / MIB
-                    + "MiB. Add --set etcd.quota=" + 2 * needed + "MiB and a jvm.heap for that. Nothing was written");
+                    + "MiB. Add --set etcd.quota=" + 2 * needed + "MiB and a jvm.heap for that");
         }
         store.finish();
     }

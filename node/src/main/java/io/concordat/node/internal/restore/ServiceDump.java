@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.InitialState;
 import io.concordat.engine.internal.restore.SavedStates;
@@ -19,6 +20,7 @@ import io.concordat.services.ServiceCatalog;
 import io.concordat.services.Services;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -51,18 +53,15 @@ public record ServiceDump(InputFile input, String service, DumpReader reader) {
 
     /** Reads the whole file. Throws {@link ConfigRefused}. */
     public SavedStates read(Configuration configuration) throws IOException {
-        InitialState content = new InitialState();
+        FrozenGroup state;
         try {
-            reader.read(input.whole(), content.ofMachine().scoped(Services.prefix(service)), configuration.settings());
+            state = content(configuration.settings()).freeze();
         } catch (MalformedException e) {
-            throw new ConfigRefused(
-                    ErrorCode.VERIFICATION_FAILED,
-                    input.name() + " is damaged: " + e.getMessage() + ". Nothing was written",
-                    "a whole file");
+            throw damaged(e.getMessage() + ". Nothing was written");
         } catch (IllegalArgumentException e) {
-            throw ConfigRefused.usage(input.name() + " does not fit: " + e.getMessage(), "other settings");
+            throw ConfigRefused.usage(
+                    input.name() + " does not fit: " + e.getMessage() + ". Nothing was written", "other settings");
         }
-        FrozenGroup state = content.freeze();
         return new SavedStates() {
             @Override
             public FrozenGroup of(GroupDefinition main) {
@@ -75,5 +74,32 @@ public record ServiceDump(InputFile input, String service, DumpReader reader) {
                 return true;
             }
         };
+    }
+
+    /**
+     * Reads the whole file as a restore with the default settings would.
+     *
+     * @return why a restore needs other settings; empty if the defaults suffice
+     * @throws ConfigRefused VERIFICATION_FAILED if the file is damaged
+     */
+    public Optional<String> verify() throws IOException {
+        try {
+            InitialState unused = content(Settings.of(Map.of()));
+            return Optional.empty();
+        } catch (MalformedException e) {
+            throw damaged(String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private InitialState content(Settings agreed) throws IOException, MalformedException {
+        InitialState content = new InitialState();
+        reader.read(input.whole(), content.ofMachine().scoped(Services.prefix(service)), agreed);
+        return content;
+    }
+
+    private ConfigRefused damaged(String why) {
+        return new ConfigRefused(ErrorCode.VERIFICATION_FAILED, input.name() + " is damaged: " + why, "a whole file");
     }
 }
