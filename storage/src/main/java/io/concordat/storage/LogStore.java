@@ -9,7 +9,7 @@ import java.util.Locale;
 
 /**
  * The stores that can hold the log of a data directory: the values of {@code log.store}. The files show which one a
- * directory has. If {@code log/segments} has a manifest, it holds the log, whatever else is there.
+ * directory has. If {@code log/segments} has a file, it holds the log, whatever else is there.
  */
 public enum LogStore {
     ROCKSDB,
@@ -21,17 +21,12 @@ public enum LogStore {
 
     static LogStore of(Path data) throws IOException {
         Path segments = segments(data);
-        // Segments that have lost their manifest must be refused, and not replaced by an empty RocksDB.
-        boolean orphaned = !holdsRocksDb(data) && Files.exists(segments) && !Volume.holdsNoFile(segments);
-        return SegmentStore.exists(segments) || orphaned ? SEGMENTS : ROCKSDB;
+        // Any file counts: segments that have lost their manifest must be refused, and not replaced by another log.
+        return Files.exists(segments) && !Volume.holdsNoFile(segments) ? SEGMENTS : ROCKSDB;
     }
 
     static boolean holdsLog(Path data) throws IOException {
-        return of(data) == SEGMENTS || holdsRocksDb(data);
-    }
-
-    private static boolean holdsRocksDb(Path data) {
-        return Files.exists(data.resolve("log/CURRENT"));
+        return of(data) == SEGMENTS || Files.exists(data.resolve("log/CURRENT"));
     }
 
     /** Below {@code log}, which may be a volume of its own. */

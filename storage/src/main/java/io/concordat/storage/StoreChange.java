@@ -7,6 +7,7 @@ import io.concordat.engine.disk.KeyValueStore.Change;
 import io.concordat.engine.disk.StorageException;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.error.internal.Advice;
+import io.concordat.storage.internal.segments.SegmentDamage;
 import io.concordat.storage.internal.segments.SegmentStore;
 import io.concordat.storage.internal.segments.StoppedSegments;
 import java.io.IOException;
@@ -16,6 +17,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,11 +89,21 @@ public final class StoreChange {
             throw StorageException.failed(
                     Advice.with(
                             "the log cannot be moved to log.store=" + wanted.setting() + ": " + e.getMessage(),
-                            "The change needs room for a second copy of the log. Free space, or start the node with"
-                                    + " log.store=" + present.setting() + " again."),
+                            isDamage(e)
+                                    ? "Keep a copy of the directory. `concordat verify` names the damaged part."
+                                    : "The change needs room for a second copy of the log. Free space, or start the"
+                                            + " node with log.store=" + present.setting() + " again."),
                     e);
         }
         tidy();
+    }
+
+    private static boolean isDamage(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof SegmentDamage
+                        || (cause instanceof RocksDBException rocks
+                                && rocks.getStatus() != null
+                                && rocks.getStatus().getCode() == Status.Code.Corruption));
     }
 
     private void toSegments() throws IOException {

@@ -153,6 +153,19 @@ class StoreChangeTest {
     }
 
     @Test
+    void anUnfinishedCopyDoesNotReplaceSegmentsThatHaveLostTheirManifest() throws IOException {
+        Path data = temporary.resolve("data");
+        filled(data, SEGMENTS);
+        Files.delete(data.resolve("SEAL"));
+        RocksStore.open(data.resolve("log"), true).close();
+        Files.delete(LogStore.segments(data).resolve("MANIFEST"));
+
+        refused(ErrorCode.STORAGE_FAILED, "names the damaged part", () -> StoredNode.next(data, ROCKSDB));
+
+        assertThat(Volume.list(LogStore.segments(data))).isNotEmpty();
+    }
+
+    @Test
     void aDeletedIdentityIsWrittenAgainWithTheFormatOfSegments() throws IOException {
         Path data = temporary.resolve("data");
         LogTail tail = filled(data, SEGMENTS);
