@@ -43,6 +43,7 @@ final class SegmentCleaner {
      * Frees a few segments if that is worth it, and returns whether it did.
      *
      * @param before only segments with a lower number, so that a series of steps ends
+     * @throws IOException also if it is worth it, but the disk has no room for the copies
      */
     boolean freeSome(int before) throws IOException {
         List<Segment> segments = records.segments();
@@ -100,7 +101,13 @@ final class SegmentCleaner {
             long bytes = needed.getOrDefault(segment.number, new long[1])[0];
             boolean worth = bytes <= size / SPARSE || garbage > allNeeded;
             copied += bytes;
-            if (!worth || !spares.hasRoomToCopy(copied)) {
+            if (!worth) {
+                break;
+            }
+            if (!spares.hasRoomToCopy(copied)) {
+                if (chosen.isEmpty()) {
+                    throw new IOException("there is no room to copy " + bytes + " bytes out of " + segment.path);
+                }
                 break;
             }
             chosen.add(segment);

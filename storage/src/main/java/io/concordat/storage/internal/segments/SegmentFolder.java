@@ -1,5 +1,6 @@
 package io.concordat.storage.internal.segments;
 
+import io.concordat.engine.disk.StorageException;
 import io.concordat.storage.DurableFiles;
 import io.concordat.storage.Volume;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The names of the segments, and the spare segments in which the log will continue. The numbers have no gap at any
@@ -22,7 +24,7 @@ final class SegmentFolder {
     private final Path path;
     private final Deque<Segment> spares;
     private int nextNumber;
-    private boolean failed;
+    private @Nullable IOException failure;
 
     /** @param nextNumber follows that of the last segment, spare or not */
     SegmentFolder(Path path, List<Segment> spares, int nextNumber) {
@@ -103,12 +105,15 @@ final class SegmentFolder {
 
     /** After a failure it is unknown which names are on the disk, and another change could leave a number twice. */
     private void change(NameChange change) throws IOException {
-        if (failed) {
-            throw new IOException("an earlier change of the files in " + path + " has failed");
+        if (failure == null) {
+            try {
+                change.run();
+                DurableFiles.sync(path);
+                return;
+            } catch (IOException e) {
+                failure = e;
+            }
         }
-        failed = true;
-        change.run();
-        DurableFiles.sync(path);
-        failed = false;
+        throw StorageException.failed("a change of the files in " + path + " has failed: " + failure, failure);
     }
 }

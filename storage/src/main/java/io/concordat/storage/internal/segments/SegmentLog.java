@@ -1,7 +1,6 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ final class SegmentLog implements Closeable {
     private final SegmentFolder folder;
     private final Appender appender;
     private final int segmentBytes;
-    private final boolean sync;
+    private final WriteMode mode;
     private volatile int syncedBefore;
     private @Nullable Segment head;
     private int end;
@@ -38,18 +37,22 @@ final class SegmentLog implements Closeable {
         this.folder = folder;
         this.appender = new Appender(mode);
         this.segmentBytes = segmentBytes;
-        this.sync = mode.sync();
+        this.mode = mode;
     }
 
     /**
      * Continues after what a start has found. The last frame is written again: the process may have ended before its
-     * sync or after a failed one, and then the frame is readable without being on the disk.
+     * sync or after a failed one, and then the frame is readable without being on the disk. The segments before it are
+     * synced, because that process may have run without syncs.
      */
     synchronized void resume(SegmentReplay found) throws IOException {
         nextWrite = found.nextWrite();
         Frame last = found.last();
         if (last != null) {
             Segment segment = found.used().get(found.used().size() - 1);
+            if (mode.sync()) {
+                syncAll(found.used().subList(0, found.used().size() - 1));
+            }
             appender.continueAt(segment, last.offset());
             appender.put(segment.read(last.offset(), Frame.HEADER_BYTES + last.length()));
             appender.finish();
@@ -136,21 +139,23 @@ final class SegmentLog implements Closeable {
     /** The end of the log, after all of it was synced: also if writes are not. */
     End synced() throws IOException {
         End reached = end();
-        for (Segment segment : sync ? List.<Segment>of() : records.segments()) {
-            if (segment.number >= syncedBefore) {
-                sync(segment);
-            }
+        if (!mode.sync()) {
+            syncAll(records.segments().stream()
+                    .filter(segment -> segment.number >= syncedBefore)
+                    .toList());
         }
         syncedBefore = reached.segment();
         return reached;
     }
 
-    private void sync(Segment segment) throws IOException {
-        try {
-            DurableFiles.sync(segment.path);
-        } catch (IOException e) {
-            fail("a sync of the log's segments failed: " + e);
-            throw e;
+    private void syncAll(List<Segment> segments) throws IOException {
+        for (Segment segment : segments) {
+            try (SegmentOutput file = mode.opener().open(segment.path)) {
+                file.sync();
+            } catch (IOException e) {
+                fail("a sync of the log's segments failed: " + e);
+                throw e;
+            }
         }
     }
 

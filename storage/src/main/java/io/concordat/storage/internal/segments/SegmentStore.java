@@ -52,10 +52,12 @@ public final class SegmentStore implements FileLog {
      * @throws io.concordat.engine.disk.StorageException STORAGE_FAILED, caused by a {@link SegmentDamage}
      */
     public static SegmentStore open(Path folder, boolean sync, long reserve) throws IOException {
-        return open(folder, WriteMode.of(folder, sync), reserve, Background.thread());
+        Spares.Space space = Files.getFileStore(folder)::getUsableSpace;
+        return open(folder, WriteMode.of(folder, sync), reserve, space, Background.thread());
     }
 
-    static SegmentStore open(Path path, WriteMode mode, long reserve, Background background) throws IOException {
+    static SegmentStore open(Path path, WriteMode mode, long reserve, Spares.Space space, Background background)
+            throws IOException {
         SegmentManifest manifest = SegmentManifest.read(path);
         SegmentReplay found = SegmentReplay.of(path, manifest);
         SegmentFolder.tidy(path, manifest);
@@ -66,7 +68,7 @@ public final class SegmentStore implements FileLog {
         SegmentLog log = new SegmentLog(records, folder, mode, manifest.segmentBytes());
         try {
             log.resume(found);
-            Spares spares = new Spares(folder, mode, manifest.segmentBytes(), reserve);
+            Spares spares = new Spares(folder, mode, manifest.segmentBytes(), reserve, space);
             if (found.last() == null) {
                 spares.prepare();
             }

@@ -2,9 +2,10 @@ package io.concordat.storage.internal.segments;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps segments ready whose blocks are already written. A write to them changes no metadata, so its sync needs no
@@ -12,6 +13,8 @@ import java.nio.file.Path;
  * Used by one thread at a time.
  */
 final class Spares {
+    private static final Logger LOG = LoggerFactory.getLogger(Spares.class);
+
     /** Twice what a group with the default settings drops at a snapshot. */
     static final int MOST = 8;
 
@@ -22,24 +25,40 @@ final class Spares {
     private final WriteMode mode;
     private final int segmentBytes;
     private final long reserve;
-    private final FileStore volume;
+    private final Space space;
     private final ByteBuffer zeros;
 
-    Spares(SegmentFolder folder, WriteMode mode, int segmentBytes, long reserve) throws IOException {
+    /** The file system of the segments. */
+    interface Space {
+        long freeBytes() throws IOException;
+    }
+
+    Spares(SegmentFolder folder, WriteMode mode, int segmentBytes, long reserve, Space space) {
         this.folder = folder;
         this.mode = mode;
         this.segmentBytes = segmentBytes;
         this.reserve = reserve;
-        this.volume = Files.getFileStore(folder.path());
+        this.space = space;
         this.zeros = mode.buffer(FILL_BYTES);
     }
 
-    /** Fills a new segment with zeros, unless there is a spare. */
+    /** Fills a new segment with zeros, unless there is a spare or no room for one. */
     void prepare() throws IOException {
         if (folder.spares() > 0 || !hasRoomFor(segmentBytes)) {
             return;
         }
         Path partial = folder.path().resolve("spare" + SegmentFolder.PARTIAL);
+        try {
+            if (fill(partial)) {
+                folder.addSpare(partial);
+            }
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    /** This can fail although the file system shows free space, for example because of a quota. */
+    private boolean fill(Path partial) {
         try {
             Files.write(partial, new byte[0]);
             try (SegmentOutput file = mode.opener().open(partial)) {
@@ -50,9 +69,10 @@ final class Spares {
                     file.sync();
                 }
             }
-            folder.addSpare(partial);
-        } finally {
-            Files.deleteIfExists(partial);
+            return true;
+        } catch (IOException e) {
+            LOG.warn("no spare segment can be prepared, so the log may continue in a growing file: {}", e.toString());
+            return false;
         }
     }
 
@@ -75,11 +95,11 @@ final class Spares {
 
     /** A copy frees space, so it may use the reserve. It must not fill the disk: a failed write stops the node. */
     boolean hasRoomToCopy(long bytes) throws IOException {
-        return bytes == 0 || volume.getUsableSpace() >= bytes + segmentBytes / 2;
+        return bytes == 0 || space.freeBytes() >= bytes + segmentBytes / 2;
     }
 
     /** A node that was short of space takes writes again a quarter above its reserve. */
     private boolean hasRoomFor(long bytes) throws IOException {
-        return volume.getUsableSpace() - bytes >= reserve + reserve / 4 + segmentBytes;
+        return space.freeBytes() - bytes >= reserve + reserve / 4 + segmentBytes;
     }
 }

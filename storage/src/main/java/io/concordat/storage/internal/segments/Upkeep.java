@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when segments are freed and prepared: after each half of a segment, and when records were dropped. A store
- * that has become quiet gives its spares back, and then runs nothing at all. Thread-safe.
+ * Decides when segments are freed and prepared: after each half of a segment, and when records were dropped. A pass
+ * that fails is repeated, because a node that is short of space takes neither writes nor snapshots that would ask for
+ * another. A store that has become quiet gives its spares back, and then runs nothing at all. Thread-safe.
  */
 final class Upkeep {
     private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
@@ -20,6 +21,8 @@ final class Upkeep {
     private static final Duration LOOK = Duration.ofMillis(500);
 
     private static final int QUIET_BYTES = 32 << 10;
+
+    private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final SegmentLog log;
     private final SegmentCleaner cleaner;
@@ -32,6 +35,7 @@ final class Upkeep {
     private long half = -1; // under this: counts the halves of segments that were filled
     private volatile boolean stopped;
     private boolean looking; // in the background
+    private boolean failing; // in the background
 
     Upkeep(SegmentLog log, SegmentCleaner cleaner, Spares spares, Background background, int segmentBytes) {
         this.log = log;
@@ -45,32 +49,43 @@ final class Upkeep {
         long reached = 2L * end.segment() + wantedSpares(end);
         if (reached != half) {
             half = reached;
-            passSoon();
+            passAfter(Duration.ZERO);
         }
     }
 
-    /** {@code settled} runs when the space was freed, and the manifest covers all writes up to now. */
+    /** {@code settled} runs after an attempt to free space, once the manifest covers all writes up to now. */
     synchronized void request(Runnable settled) {
         waiting.add(settled);
-        passSoon();
+        passAfter(Duration.ZERO);
     }
 
-    private void passSoon() {
+    private synchronized void passAfter(Duration delay) {
         if (!passDue) {
             passDue = true;
-            after(Duration.ZERO, this::pass);
+            after(delay, this::pass);
         }
     }
 
     private synchronized List<Runnable> beginPass() {
         passDue = false;
-        List<Runnable> taken = List.copyOf(waiting);
-        waiting.clear();
-        return taken;
+        return List.copyOf(waiting);
     }
 
     private void pass() throws IOException {
         List<Runnable> served = beginPass();
+        boolean freed = succeeds(this::free);
+        // Also if nothing could be freed: those who wait remove old snapshots, and so make room.
+        boolean settled = served.isEmpty() || succeeds(() -> settle(served));
+        failing = !freed || !settled;
+        if (failing) {
+            passAfter(RETRY);
+        }
+        if (!looking) {
+            lookLater();
+        }
+    }
+
+    private void free() throws IOException {
         int head = log.end().segment();
         boolean more = true;
         while (more && !stopped) {
@@ -79,12 +94,29 @@ final class Upkeep {
                 spares.prepare();
             }
         }
-        if (!served.isEmpty()) {
-            cleaner.settle();
-            served.forEach(Runnable::run);
+    }
+
+    private void settle(List<Runnable> served) throws IOException {
+        cleaner.settle();
+        synchronized (this) {
+            waiting.subList(0, served.size()).clear();
         }
-        if (!looking) {
-            lookLater();
+        served.forEach(Runnable::run);
+    }
+
+    /** Only a failure that ends the writing is thrown. */
+    private boolean succeeds(Task task) throws IOException {
+        try {
+            task.run();
+            return true;
+        } catch (IOException e) {
+            if (e instanceof StorageException || !log.healthy()) {
+                throw e;
+            }
+            if (!failing) {
+                LOG.warn("the dropped log still takes space, and the node keeps trying to free it: {}", e.toString());
+            }
+            return false;
         }
     }
 
@@ -123,13 +155,10 @@ final class Upkeep {
             if (!stopped && log.healthy()) {
                 task.run();
             }
-        } catch (StorageException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             // A damaged record can never be copied, so the log would grow without end.
             LOG.error("the log cannot be cleaned, and takes no more writes: {}", e.getMessage(), e);
             log.fail(String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            // If the disk has failed, the next write stops the node.
-            LOG.warn("the dropped log still takes space, until the next snapshot: {}", e.toString());
         }
     }
 

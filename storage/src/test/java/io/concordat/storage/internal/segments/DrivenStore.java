@@ -36,7 +36,7 @@ final class DrivenStore implements AutoCloseable {
     private SegmentStore open() throws IOException {
         due.clear();
         delayed.clear();
-        return SegmentStore.open(folder, disk.mode(), reserve, new Background() {
+        return SegmentStore.open(folder, disk.mode(), reserve, () -> disk.freeBytes, new Background() {
             @Override
             public void after(Duration delay, Runnable task) {
                 (delay.isZero() ? due : delayed).add(task);

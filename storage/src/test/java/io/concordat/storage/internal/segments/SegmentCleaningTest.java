@@ -114,6 +114,67 @@ class SegmentCleaningTest {
         assertThat(driven.content()).hasSize(6);
     }
 
+    /** A node that is short of space takes no writes and no snapshots, so nothing else would ask again. */
+    @Test
+    void cleaningThatFoundNoRoomContinuesWhenThereIsSome() throws IOException {
+        driven.append(1, 1, 1);
+        driven.append(0, 1, 80);
+        driven.disk.freeBytes = 0;
+        driven.drop(0, 81);
+        CountDownLatch settled = new CountDownLatch(1);
+        driven.store.reclaim(settled::countDown);
+        driven.runBackground();
+        assertThat(SegmentManifest.read(driven.folder).firstSegment()).isOne();
+        assertThat(settled.getCount()).as("old snapshots may go meanwhile").isZero();
+
+        driven.disk.freeBytes = DrivenStore.SEGMENT_BYTES * 3 / 4;
+        driven.passTime();
+        assertThat(files()).isOne();
+        assertThat(driven.passTime()).as("an idle store has no timer").isFalse();
+    }
+
+    @Test
+    void aManifestThatCouldNotBeWrittenIsWrittenLater() throws IOException {
+        driven.append(0, 1, 40);
+        driven.drop(0, 40);
+        CountDownLatch settled = new CountDownLatch(2);
+        driven.store.reclaim(settled::countDown);
+        Path obstacle = Files.createDirectory(driven.folder.resolve(SegmentManifest.NAME + ".part"));
+        driven.runBackground();
+        assertThat(settled.getCount()).isEqualTo(2);
+
+        Files.delete(obstacle);
+        driven.passTime();
+        driven.drop(0, 40);
+        driven.runBackground();
+        assertThat(settled.getCount()).as("it is reported once").isOne();
+        assertThat(SegmentManifest.read(driven.folder).firstSegment()).isEqualTo(3);
+    }
+
+    @Test
+    void aSpareThatCannotBeWrittenPreventsNeitherAStartNorARemovalOfSnapshots() throws IOException {
+        driven.disk.quotaExceeded = true;
+        Files.delete(driven.segments().get(0).path);
+        driven.restart();
+        driven.append(0, 1, 12);
+        CountDownLatch settled = new CountDownLatch(1);
+        driven.store.reclaim(settled::countDown);
+        driven.runBackground();
+        assertThat(settled.getCount()).isZero();
+        assertThat(files()).isOne();
+    }
+
+    @Test
+    void aFailedChangeOfTheFilesEndsTheWritingAndNamesItsCause() throws IOException {
+        driven.append(0, 1, 36);
+        driven.drop(0, 36);
+        driven.runBackground();
+        Path spare = driven.segments().get(2).path;
+        Files.delete(spare);
+        driven.passTime();
+        assertThatThrownBy(() -> driven.append(0, 37, 99)).hasMessageContaining(spare.toString());
+    }
+
     @Test
     void S35_aCopyDoesNotBringBackWhatWasChangedMeanwhile() throws IOException {
         Path folder = Files.createDirectory(temporary.resolve("parts"));

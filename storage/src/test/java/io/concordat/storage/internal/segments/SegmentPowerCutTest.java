@@ -123,6 +123,21 @@ class SegmentPowerCutTest {
     }
 
     @Test
+    void S44_aStartWithSyncsDoesNotBuildOnWritesThatWereMadeWithout() throws IOException {
+        try (DrivenStore driven = new DrivenStore(folder)) {
+            driven.disk.syncs = false;
+            driven.restart();
+            driven.append(0, 1, 40);
+            driven.disk.syncs = true;
+            driven.restart();
+            driven.append(0, 41, 41);
+            driven.disk.cutPower(() -> true);
+            driven.restart();
+            assertThat(driven.content()).hasSize(41);
+        }
+    }
+
+    @Test
     void S36_twoTornWritesInOnePlaceDoNotMakeAWholeOne() throws IOException {
         int first = UnreliableDisk.SECTOR - Frame.HEADER_BYTES - Operation.HEADER_BYTES;
         try (DrivenStore driven = new DrivenStore(folder)) {

@@ -20,6 +20,14 @@ final class UnreliableDisk {
     /** Writes and syncs fail once so many more have succeeded. */
     long operationsLeft = Long.MAX_VALUE;
 
+    long freeBytes = 1L << 40;
+
+    /** No spare can be written, although the file system shows free space. */
+    boolean quotaExceeded;
+
+    /** The setting {@code log.sync} of the next start. */
+    boolean syncs = true;
+
     /** The sectors that were written and not synced, each with what the disk holds there. */
     private final Map<Sector, byte[]> unsynced = new LinkedHashMap<>();
 
@@ -29,7 +37,7 @@ final class UnreliableDisk {
     private record Sector(Path file, long position) {}
 
     WriteMode mode() {
-        return new WriteMode(BLOCK, true, this::open);
+        return new WriteMode(BLOCK, syncs, this::open);
     }
 
     /** The disk works again afterwards. */
@@ -57,6 +65,9 @@ final class UnreliableDisk {
                 assertThat((position | bytes.remaining()) % BLOCK)
                         .as("direct I/O takes whole blocks")
                         .isZero();
+                if (quotaExceeded && path.toString().endsWith(SegmentFolder.PARTIAL)) {
+                    throw new IOException("Disk quota exceeded");
+                }
                 mayFail();
                 remember(path, position, bytes.remaining());
                 real.write(bytes, position);
