@@ -38,6 +38,10 @@ final class Replication {
                 offer(node, progress, now);
                 return;
             }
+            // Before the entries are collected: each proposal comes here, also for a follower that takes nothing.
+            if (!progress.admits(log.cache.sizeFrom(progress.next(), full), full / 2)) {
+                return;
+            }
             Hash known = hashBefore(progress);
             Hash before = known == null ? log.knownHash(progress.next() - 1) : known;
             List<LogEntry> entries = before == null ? null : log.cache.range(progress.next(), log.lastIndex(), full);
@@ -45,9 +49,6 @@ final class Replication {
                 if (progress.admits(full, full)) {
                     readFor(progress);
                 }
-                return;
-            }
-            if (!progress.admits(RaftLog.bytes(entries), full / 2)) {
                 return;
             }
             send(node, progress, before, entries, now);

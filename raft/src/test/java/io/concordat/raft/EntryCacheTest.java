@@ -1,5 +1,6 @@
 package io.concordat.raft;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
@@ -29,6 +30,20 @@ class EntryCacheTest {
                 .as("300 entries have less than 60,000 bytes")
                 .isNull();
         assertThat(cache.find(300)).isNotNull();
+    }
+
+    @Test
+    void theSizeOfABacklogSurvivesReleaseAndTruncation() {
+        fill(100);
+        cache.release(40);
+        cache.truncate(90);
+        cache.append(new LogEntry(2, Hash.ZERO, Batch.of(90, 0, 0, List.of())), 89);
+
+        assertThat(cache.sizeFrom(50, 1 << 20)).isEqualTo(RaftLog.bytes(requireNonNull(cache.range(50, 90, 1 << 20))));
+        assertThat(cache.sizeFrom(50, 1)).isEqualTo(RaftLog.bytes(requireNonNull(cache.range(50, 90, 1))));
+        assertThat(cache.sizeFrom(50, 1_000)).isEqualTo(1_000);
+        assertThat(cache.sizeFrom(39, 1 << 20)).isEqualTo(1 << 20);
+        assertThat(cache.sizeFrom(91, 1 << 20)).isZero();
     }
 
     @Test

@@ -36,6 +36,15 @@ class StepAllocationTest {
 
     @Test
     void aBatchCostsALeaderLittleGarbage() {
+        assertThat(bytesOfLeader(List.of(2, 3))).isBetween(1L, LEADER_BYTES_PER_BATCH);
+    }
+
+    @Test
+    void theBacklogOfASilentFollowerCostsALeaderNothing() {
+        assertThat(bytesOfLeader(List.of(2))).isBetween(1L, LEADER_BYTES_PER_BATCH);
+    }
+
+    private long bytesOfLeader(List<Integer> answering) {
         Bench bench = Bench.leader(3);
         bench.acknowledge(2, bench.replica.last());
         bench.acknowledge(3, bench.replica.last());
@@ -49,11 +58,10 @@ class StepAllocationTest {
             Position at = new Position(entry.index(), entry.term(), entry.hash());
             AppendReply reply = new AppendReply(entry.term(), Verdict.ACCEPTED, at, 0, 1);
             step(bench, new Event.WriteDone(written));
-            step(bench, new Event.Received(2, reply));
-            step(bench, new Event.Received(3, reply));
+            answering.forEach(follower -> step(bench, new Event.Received(follower, reply)));
             step(bench, new Event.Applied(entry.index()));
         }
-        assertThat(allocated / BATCHES).isBetween(1L, LEADER_BYTES_PER_BATCH);
+        return allocated / BATCHES;
     }
 
     @Test
