@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Every known bug of PBFT that makes sense here (P01 to P86), planted one at a time: at least 95 % are caught, by tests or
+# Every known bug of PBFT that makes sense here (P01 to P87), planted one at a time: at least 95 % are caught, by tests or
 # within 1,000 seeds of the simulator; a harmless change survives both. The rest as in planted-bugs.sh, which is about Raft.
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/acceptance/planting.sh"

@@ -17,6 +17,7 @@ import io.concordat.pbft.PbftCodec.SignatureChecks;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
@@ -290,8 +291,13 @@ final class PbftProofs implements ProofRules {
             }
 
             @Override
-            public void viewChange(ViewChange own) throws MalformedException, BadSignatureException {
+            public void viewChange(ViewChange own, @Nullable Complaints proof)
+                    throws MalformedException, BadSignatureException {
                 checks.check(own);
+                if (proof != null) {
+                    PbftCodec.requireValid(ComplaintTally.validate(proof, quorums));
+                    checks.check(proof);
+                }
                 require(own.statement().signer() == self, "it is not signed by this replica");
             }
 

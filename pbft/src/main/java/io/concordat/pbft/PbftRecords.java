@@ -15,6 +15,7 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
@@ -67,17 +68,18 @@ final class PbftRecords {
         return put(checkpointRecordIndex(own.index()), own.statement(), new ByteWriter(256).sized(own.body()));
     }
 
-    static RecordOp.Put viewChange(ViewChange own) {
-        return put(VIEW_CHANGE, own);
+    /** {@code proof}: the complaints that ended the view before. They exist from revision 4 on, and end the record. */
+    static RecordOp.Put viewChange(ViewChange own, @Nullable Complaints proof) {
+        return put(VIEW_CHANGE, own.statement(), encode(own).raw(proof == null ? Bytes.EMPTY : proof.body()));
     }
 
     static RecordOp.Put newView(NewView view) {
-        return put(NEW_VIEW, view);
+        return put(NEW_VIEW, view.statement(), encode(view));
     }
 
-    private static RecordOp.Put put(long recordIndex, PbftMessage.Signed message) {
+    private static ByteWriter encode(PbftMessage.Signed message) {
         ByteWriter out = message.statement().encode(new ByteWriter(2_048));
-        return put(recordIndex, message.statement(), out.sized(message.payload().get(0)));
+        return out.sized(message.payload().get(0));
     }
 
     static RecordOp.Put stable(CheckpointCertificate certificate) {
@@ -158,7 +160,7 @@ final class PbftRecords {
 
         void checkpoint(Checkpoint own) throws MalformedException, BadSignatureException;
 
-        void viewChange(ViewChange own) throws MalformedException, BadSignatureException;
+        void viewChange(ViewChange own, @Nullable Complaints proof) throws MalformedException, BadSignatureException;
 
         void newView(NewView view) throws MalformedException, BadSignatureException;
 
@@ -181,7 +183,9 @@ final class PbftRecords {
         if (recordIndex >= RECORDS_PER_SLOT) {
             readSlot((int) (recordIndex % RECORDS_PER_SLOT), in, limits, to);
         } else if (recordIndex == VIEW_CHANGE) {
-            to.viewChange(ViewChange.decode(in));
+            ViewChange own = ViewChange.decode(in);
+            long left = own.statement().view() - 1;
+            to.viewChange(own, in.remaining() == 0 ? null : Complaints.decode(left, in));
         } else if (recordIndex == NEW_VIEW) {
             to.newView(NewView.decode(Statement.decode(in), in.sized(in.remaining())));
         } else if (recordIndex == STABLE) {

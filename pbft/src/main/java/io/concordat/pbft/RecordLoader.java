@@ -11,6 +11,7 @@ import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.SlotWindow.Slot;
+import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.runtime.Invariant;
@@ -106,10 +107,10 @@ final class RecordLoader implements PbftRecords.Reader {
     }
 
     @Override
-    public void viewChange(ViewChange own) {
+    public void viewChange(ViewChange own, @Nullable Complaints proof) {
         own(own.statement());
         if (own.statement().view() == core.view.number()) {
-            changer.restored(own);
+            changer.restored(own, proof);
         }
     }
 

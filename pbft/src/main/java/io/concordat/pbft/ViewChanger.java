@@ -75,8 +75,9 @@ final class ViewChanger {
         return core.view.active() ? null : own;
     }
 
-    void restored(ViewChange change) {
+    void restored(ViewChange change, @Nullable Complaints proof) {
         own = change;
+        endOfLastView = proof;
         changes.put(core.self, change);
     }
 
@@ -159,8 +160,7 @@ final class ViewChanger {
             core.out.send(proof);
             core.out.because(
                     grievance != null ? grievance : "nodes " + proof.signers() + " complain about its primary");
-            leave(proof.term() + 1);
-            endOfLastView = core.view.number() == proof.term() + 1 ? proof : null;
+            leave(proof.term() + 1, proof);
         }
     }
 
@@ -215,11 +215,18 @@ final class ViewChanger {
         }
     }
 
-    /** Stops voting permanently in all views before {@code next}. */
     private void leave(long next) {
+        leave(next, null);
+    }
+
+    /**
+     * Stops voting permanently in all views before {@code next}. The proof is stored with that promise: the others may
+     * not have received it, and without it nothing would make them follow after a restart of this replica.
+     */
+    private void leave(long next, @Nullable Complaints proof) {
         newViewDue = false;
         grievance = null;
-        endOfLastView = null;
+        endOfLastView = proof;
         begun = null;
         core.view.leaveFor(next);
         List<PreparedCertificate> prepared = new ArrayList<>();
@@ -235,7 +242,7 @@ final class ViewChanger {
         own = change;
         changes.put(core.self, change);
         core.out.write(new HardState(next, 0));
-        core.out.write(PbftRecords.viewChange(change));
+        core.out.write(PbftRecords.viewChange(change, proof));
         core.out.sendAfterSync(change);
         consider();
     }

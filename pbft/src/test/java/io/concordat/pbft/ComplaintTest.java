@@ -94,13 +94,23 @@ class ComplaintTest {
     }
 
     @Test
-    void aMemberThatHasLeftAndRestartedStillCountsAsComplaining() {
+    void P87_aMemberThatHasLeftUnheardTakesTheOthersAlongAfterItsRestart() {
         group.leavesAlone(3);
         group.member(3).crash();
         group.member(3).start();
         group.loseNothing();
+        group.pass(200);
+        assertThat(group.all).allMatch(member -> member.protocol.status().leader() == 2);
+    }
+
+    @Test
+    void aMemberThatHasLeftWithoutAProofCountsAsComplaining() {
+        group.requests(1);
+        group.lose(f -> f.from() == 1 && f.matches(Phase.VIEW_CHANGE));
+        group.member(1).crash();
+        group.member(1).start();
         group.pass(1_000);
-        assertThat(group.member(2).view()).isZero();
+        assertThat(group.all).extracting(TestMember::view).containsExactly(1L, 0L, 0L, 0L);
 
         group.deliver(new Flight(4, 2, complaints(0, 4)));
         group.settle();

@@ -102,7 +102,7 @@ class PbftPromisesTest {
         ViewChange change = TestSignatures.change(3, 2, null);
         image.hardState = new HardState(3, 0);
         assertThat(broken(change)).isNotNull();
-        image.put(PbftRecords.viewChange(change));
+        image.put(PbftRecords.viewChange(change, null));
         assertThat(broken(change)).isNull();
         image.hardState = new HardState(2, 0);
         assertThat(broken(change)).isNotNull();

@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * The COMPLAINT message: its signers want the primary of a view replaced. It holds either the complaint of its sender,
- * or those of f+1 members as the proof that the view ends. A complaint promises nothing, so it is not stored, and its
- * signer goes on voting.
+ * or those of f+1 members as the proof that the view ends. A complaint promises nothing, so its signer does not store
+ * it, and goes on voting.
  *
  * @param term the view
  * @param complaints in ascending order of their signers
