@@ -35,6 +35,16 @@ position() {
 byte_at() { od -An -tu1 -j "$2" -N 1 "$1" | tr -d ' '; }
 set_byte() { printf "\\$(printf %03o "$3")" | dd of="$1" bs=1 seek="$2" conv=notrunc status=none; }
 
+# in_frame SEGMENT OFFSET: whether a frame holds this byte. A frame begins with the mark from the name of its file, and
+# its header of 32 bytes has the length of the rest at offset 20.
+in_frame() {
+  local mark=${1##*-}
+  od -An -v -tu4 --endian=big -w8 "$1" | awk -v high=$((16#${mark:0:8})) -v low=$((16#${mark:8:8})) -v at="$2" '
+    $1 == high && $2 == low { header = NR; begin = (NR - 1) * 8 }
+    header && NR == header + 2 && at >= begin && at < begin + 32 + $2 { found = 1; exit }
+    END { exit !found }'
+}
+
 FOUND=0
 for i in $(seq 1 "$POSITIONS"); do
   read -r file offset < <(position "$WORK/sealed" "$i")
@@ -64,6 +74,7 @@ for i in $(seq 1 "$CRASHED"); do
   set_byte "$path" "$offset" "$old"
   say "crashed $i: $file at $offset: exit $exit, $(echo "$out" | json record) $(echo "$out" | json uncovered)"
   if [ $exit != 0 ]; then SEEN=$((SEEN + 1))
+  elif [[ $file = *.segment && $out = *"unused parts of segments"* ]] && ! in_frame "$path" "$offset"; then SAID=$((SAID + 1))
   else
     case "$file" in
       log/OPTIONS-*|log/IDENTITY|slots/*) SAID=$((SAID + 1)) ;;

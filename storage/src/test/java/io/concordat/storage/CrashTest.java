@@ -180,11 +180,12 @@ class CrashTest {
         }
     }
 
-    @Test
-    void aLogThatWasRemovedIsAShortLog() throws Exception {
-        Path crashed = crashedCopy(3);
+    @ParameterizedTest
+    @EnumSource(LogStore.class)
+    void aLogThatWasRemovedIsAShortLog(LogStore store) throws Exception {
+        Path crashed = crashedCopy(3, store);
         DurableFiles.deleteTree(crashed.resolve("log"));
-        try (StoredNode next = StoredNode.next(crashed)) {
+        try (StoredNode next = StoredNode.next(crashed, store)) {
             assertThat(next.opened.recovery()).isEqualTo(new Recovery.ShortLog(1, 4));
         }
     }
@@ -281,10 +282,14 @@ class CrashTest {
         }
     }
 
-    /** A copy of a directory in use: what a power cut after the last sync would leave. */
     private Path crashedCopy(int entries) throws Exception {
+        return crashedCopy(entries, LogStore.ROCKSDB);
+    }
+
+    /** A copy of a directory in use: what a power cut after the last sync would leave. */
+    private Path crashedCopy(int entries, LogStore store) throws Exception {
         Path data = temporary.resolve("running");
-        try (StoredNode node = StoredNode.first(data)) {
+        try (StoredNode node = StoredNode.first(data, store)) {
             for (int i = 0; i < entries; i++) {
                 node.append(1).written();
             }

@@ -19,16 +19,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** One flipped bit in any data file of a cleanly stopped node is found before anything of it is served. */
 class SealTest {
     @TempDir
     private Path temporary;
 
-    /** Started twice, so that both a table and a write-ahead log hold records. */
     private Path stopped() throws IOException {
+        return stopped(LogStore.ROCKSDB);
+    }
+
+    /** Started twice, so that under RocksDB both a table and a write-ahead log hold records. */
+    private Path stopped(LogStore store) throws IOException {
         Path data = temporary.resolve("data");
-        StoredNode.first(data).append(60).close();
+        StoredNode.first(data, store).append(60).close();
         StoredNode.next(data).append(60).close();
         return data;
     }
@@ -52,12 +58,16 @@ class SealTest {
         }
     }
 
-    @Test
-    void anyFlippedBitInAnyFileIsFoundAndNamed() throws Exception {
-        Path data = stopped();
+    @ParameterizedTest
+    @EnumSource(LogStore.class)
+    void anyFlippedBitInAnyFileIsFoundAndNamed(LogStore store) throws Exception {
+        Path data = stopped(store);
         List<String> files = dataFiles(data);
-        assertThat(files).contains("IDENTITY", "SEAL", "slots/0").anyMatch(f -> f.endsWith(".sst"));
-        assertThat(files).anyMatch(f -> f.matches("log/\\d+\\.log")).anyMatch(f -> f.startsWith("log/MANIFEST"));
+        assertThat(files).contains("IDENTITY", "SEAL", "slots/0");
+        List<String> kinds = store == LogStore.ROCKSDB
+                ? List.of(".*\\.sst", "log/\\d+\\.log", "log/MANIFEST.*")
+                : List.of(".*\\.segment", "log/segments/MANIFEST");
+        kinds.forEach(kind -> assertThat(files).anyMatch(f -> f.matches(kind)));
         Set<String> records = new TreeSet<>();
         for (String name : files) {
             Path file = data.resolve(name);
@@ -106,9 +116,10 @@ class SealTest {
         StoredNode.next(data).close();
     }
 
-    @Test
-    void verifyingReportsWhatTheLogHoldsAndChangesNothing() throws Exception {
-        Path data = stopped();
+    @ParameterizedTest
+    @EnumSource(LogStore.class)
+    void verifyingReportsWhatTheLogHoldsAndChangesNothing(LogStore store) throws Exception {
+        Path data = stopped(store);
         String before = everything(data);
         Verification verified = OfflineVerify.verify(data, Limits.DEFAULTS);
         assertThat(verified.ok()).isTrue();
