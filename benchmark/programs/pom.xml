@@ -1,10 +1,21 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- No module of the root pom: the normal build needs no jgroups-raft. ../run builds and starts these programs. -->
+<!-- No module of the root pom: the normal build needs none of the other systems. ../run builds and starts these programs. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.concordat</groupId>
   <artifactId>concordat-benchmark</artifactId>
   <version>1</version>
+  <packaging>pom</packaging>
+  <!-- Each system has a class path of its own, because they need different versions of Netty, Protobuf and RocksDB. -->
+  <modules>
+    <module>load</module>
+    <module>turns</module>
+    <module>concordat</module>
+    <module>jgroups</module>
+    <module>ratis</module>
+    <module>jraft</module>
+    <module>etcd</module>
+  </modules>
   <properties>
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
@@ -12,29 +23,9 @@
   </properties>
   <dependencies>
     <dependency>
-      <groupId>org.jgroups</groupId>
-      <artifactId>jgroups</artifactId>
-      <version>5.5.7.Final</version>
-    </dependency>
-    <dependency>
-      <groupId>org.jgroups</groupId>
-      <artifactId>jgroups-raft</artifactId>
-      <version>1.1.4.Final</version>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <version>2.2.2</version>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>2.22.3</version>
-    </dependency>
-    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-      <version>1.0.0</version>
+      <version>1.0.1</version>
     </dependency>
   </dependencies>
   <build>

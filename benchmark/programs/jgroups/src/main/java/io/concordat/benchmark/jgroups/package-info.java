@@ -1,0 +1,5 @@
+/** A counter on jgroups-raft. */
+@NullMarked
+package io.concordat.benchmark.jgroups;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** A counter on SOFAJRaft. */
+@NullMarked
+package io.concordat.benchmark.jraft;
+
+import org.jspecify.annotations.NullMarked;

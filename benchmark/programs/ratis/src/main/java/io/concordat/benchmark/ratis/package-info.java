@@ -1,0 +1,5 @@
+/** A counter on Apache Ratis. */
+@NullMarked
+package io.concordat.benchmark.ratis;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,61 @@
+package io.concordat.benchmark.turns;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/** The systems that can be measured. */
+enum Contender {
+    DEFAULT("Concordat", Family.CONCORDAT),
+    SEGMENTS("Concordat, segments", Family.CONCORDAT),
+    INSECURE("Concordat, segments, --insecure", Family.CONCORDAT),
+    UNSIGNED("Concordat, signatures=false", Family.CONCORDAT),
+    PBFT("Concordat, PBFT", Family.CONCORDAT),
+    OLD("old release", Family.YARDSTICK),
+    OLD_PBFT("old release, PBFT", Family.YARDSTICK),
+    FLOOR("floor", Family.YARDSTICK),
+    JGROUPS("jgroups-raft", Family.PEER),
+    JGROUPS_TLS("jgroups-raft, TLS", Family.PEER),
+    RATIS("Apache Ratis", Family.PEER),
+    JRAFT("SOFAJRaft", Family.PEER),
+    ETCD("etcd", Family.PEER);
+
+    enum Family {
+        CONCORDAT,
+        YARDSTICK,
+        PEER
+    }
+
+    final String label;
+    final Family family;
+
+    Contender(String label, Family family) {
+        this.label = label;
+        this.family = family;
+    }
+
+    /** How many consecutive ports it needs. Concordat gives each node ten. */
+    int ports() {
+        return switch (this) {
+            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, OLD -> 30;
+            case PBFT, OLD_PBFT -> 40;
+            case FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD -> 10;
+        };
+    }
+
+    /** Its name in {@code --systems}. */
+    String option() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static Contender ofOption(String option) {
+        return valueOf(option.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
+    static Family familyOf(String label) {
+        return Arrays.stream(values())
+                .filter(contender -> contender.label.equals(label))
+                .map(contender -> contender.family)
+                .findFirst()
+                .orElse(Family.PEER);
+    }
+}

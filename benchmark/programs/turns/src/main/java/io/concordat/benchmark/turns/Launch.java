@@ -1,0 +1,277 @@
+package io.concordat.benchmark.turns;
+
+import io.concordat.benchmark.load.LoadProcess;
+import io.concordat.benchmark.load.Loopback;
+import io.concordat.benchmark.load.SharedKey;
+import java.io.File;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Starts the nodes and the client process of one system, in a directory and on ports of its own. */
+final class Launch {
+    private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
+    private static final Pattern READY = Pattern.compile("^ready", Pattern.MULTILINE);
+    private static final Duration LONGEST_START = Duration.ofMinutes(2);
+
+    /** Hessian, with which SOFAJRaft's RPC encodes requests, reads the fields of JDK classes. */
+    private static final List<String> HESSIAN = Stream.of("lang", "lang.reflect", "math", "util", "util.concurrent")
+            .map(name -> "--add-opens=java.base/java." + name + "=ALL-UNNAMED")
+            .toList();
+
+    /** With the defaults, Bolt may refuse some of 1,024 outstanding requests. */
+    private static final List<String> BOLT = List.of(
+            "-Dbolt.tp.queue=100000",
+            "-Dbolt.channel_write_buf_low_water_mark=" + (32 << 20),
+            "-Dbolt.channel_write_buf_high_water_mark=" + (64 << 20));
+
+    private final Contender system;
+    private final Children children = new Children();
+    private final Path directory;
+    private final int port;
+    private final int connections;
+    private final List<Process> nodes = new ArrayList<>();
+
+    Launch(Contender system, int port, int connections) {
+        this.system = system;
+        this.directory = Plan.path("data").resolve(system.option());
+        this.port = port;
+        this.connections = connections;
+    }
+
+    /** Returns when the client has had a reply on each connection. */
+    RunningSystem start() throws IOException, InterruptedException {
+        try {
+            requireFreePorts();
+            Files.createDirectories(directory);
+            Process client = nodesAndClient();
+            return RunningSystem.whenReady(system, children, nodes, client);
+        } catch (IOException e) {
+            children.kill();
+            throw e;
+        }
+    }
+
+    private Process nodesAndClient() throws IOException, InterruptedException {
+        String segments = "--set=log.store=segments";
+        return switch (system) {
+            case DEFAULT -> concordat("program");
+            case SEGMENTS -> concordat("program", segments);
+            case INSECURE -> concordat("program", segments, "--insecure");
+            case UNSIGNED -> concordat("program", "--set=signatures=false");
+            case PBFT -> concordat("program", "--protocol=pbft", "--nodes=4");
+            case OLD -> concordat("old");
+            case OLD_PBFT -> concordat("old", "--protocol=pbft", "--nodes=4");
+            case FLOOR -> floor();
+            case JGROUPS -> jgroups(List.of());
+            case JGROUPS_TLS -> jgroups(List.of(newKey()));
+            case RATIS -> peer("ratis", "Ratis");
+            case JRAFT -> peer("jraft", "Jraft");
+            case ETCD -> etcd();
+        };
+    }
+
+    /** A client must never write to a server that someone else runs on one of these ports. */
+    private void requireFreePorts() throws IOException {
+        for (int own = port; own < port + system.ports(); own++) {
+            try {
+                new ServerSocket(own, 1, Loopback.ADDRESS).close();
+            } catch (IOException | IllegalArgumentException e) {
+                throw new IOException("port " + own + " is not free; choose other ports with --base-port", e);
+            }
+        }
+    }
+
+    /** Runs the program that the property {@code build} names. The client gets the class path of that program. */
+    private Process concordat(String build, String... options) throws IOException, InterruptedException {
+        Path cluster = directory.resolve("cluster");
+        List<String> init = new ArrayList<>(List.of("init", cluster.toString(), "--base-port=" + port));
+        init.add("--host=" + Loopback.HOST);
+        init.add("--set=limits.connections-per-client=" + Math.max(256, connections));
+        init.addAll(List.of(options));
+        finish(program(build, init), "init");
+        for (int node = 1; Files.isDirectory(cluster.resolve("node-" + node)); node++) {
+            node(program(build, List.of("node", cluster.resolve("node-" + node).toString())), node);
+        }
+        // A client that tries again and again would take the CPU from the nodes.
+        for (int node = 1; node <= nodes.size(); node++) {
+            awaitReady(nodes.get(node - 1), node);
+        }
+        return client(
+                withConcordat(build),
+                "concordat.ConcordatLoad",
+                List.of(cluster.resolve("client.toml").toString()));
+    }
+
+    private ProcessBuilder program(String build, List<String> arguments) {
+        ProcessBuilder builder = command(List.of(Plan.text(build)), arguments);
+        if (build.equals("old")) {
+            builder.environment().remove("CONCORDAT_CLASSPATH");
+        }
+        return builder;
+    }
+
+    private Process floor() throws IOException, InterruptedException {
+        List<String> key = List.of(newKey());
+        for (int member = 2; member >= 0; member--) {
+            awaitReady(member(withConcordat("program"), "floor.FloorNode", member, key), member);
+        }
+        return client(withConcordat("program"), "floor.FloorLoad", withPort(key));
+    }
+
+    private Process jgroups(List<String> key) throws IOException, InterruptedException {
+        // Members that start at the same moment may form separate groups, which merge only after some seconds.
+        for (int member = 0; member < 3; member++) {
+            awaitReady(member(classPath("jgroups"), "jgroups.JgroupsMember", member, key), member);
+        }
+        return client(classPath("jgroups"), "jgroups.JgroupsLoad", withPort(key));
+    }
+
+    private Process peer(String module, String prefix) throws IOException, InterruptedException {
+        for (int member = 0; member < 3; member++) {
+            member(classPath(module), module + "." + prefix + "Member", member, List.of());
+        }
+        for (int member = 0; member < 3; member++) {
+            awaitReady(nodes.get(member), member);
+        }
+        return client(classPath(module), module + "." + prefix + "Load", withPort(List.of()));
+    }
+
+    private Process etcd() throws IOException {
+        String cluster = IntStream.range(0, 3)
+                .mapToObj(member -> "n" + member + "=http://" + Loopback.at(port + 3 + member))
+                .collect(Collectors.joining(","));
+        for (int member = 0; member < 3; member++) {
+            String clients = "http://" + Loopback.at(port + member);
+            String peers = "http://" + Loopback.at(port + 3 + member);
+            ProcessBuilder builder = command(
+                    List.of("etcd", "--name=n" + member, "--data-dir=" + directory.resolve("node-" + member)),
+                    List.of(
+                            "--listen-client-urls=" + clients,
+                            "--advertise-client-urls=" + clients,
+                            "--listen-peer-urls=" + peers,
+                            "--initial-advertise-peer-urls=" + peers,
+                            "--initial-cluster=" + cluster));
+            // etcd takes settings from these variables too, such as other addresses or no syncs.
+            builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
+            node(builder, member);
+        }
+        return client(classPath("etcd"), "etcd.EtcdLoad", withPort(List.of()));
+    }
+
+    private Process member(String classPath, String main, int member, List<String> more) throws IOException {
+        Path home = Files.createDirectories(directory.resolve("node-" + member));
+        List<String> arguments =
+                new ArrayList<>(List.of(Integer.toString(member), Integer.toString(port), home.toString()));
+        arguments.addAll(more);
+        return node(command(java(nodeOptions(), classPath, main), arguments), member);
+    }
+
+    private List<String> nodeOptions() {
+        String jgroups = system.option().startsWith("jgroups") ? System.getenv("JGROUPS_JAVA_OPTIONS") : null;
+        // Ratis keeps up to 200 MB of its log and a minute of replies on the heap.
+        String usual = system == Contender.RATIS ? "-Xmx1g" : "-Xmx512m";
+        return Arrays.asList(Objects.requireNonNullElse(jgroups, usual).strip().split("\\s+", -1));
+    }
+
+    private Process node(ProcessBuilder builder, int number) throws IOException {
+        Process node = logged(builder, "node-" + number);
+        nodes.add(node);
+        return node;
+    }
+
+    private Process client(String classPath, String main, List<String> arguments) throws IOException {
+        List<String> options =
+                List.of("-Xmx512m", "-XX:+UseParallelGC", "-D" + LoadProcess.CONNECTIONS + "=" + connections);
+        return children.start(command(java(options, classPath, main), arguments).redirectError(log("client")));
+    }
+
+    private List<String> java(List<String> options, String classPath, String main) {
+        List<String> words = new ArrayList<>(List.of(JDK.resolve("java").toString()));
+        words.addAll(options);
+        if (system == Contender.JRAFT) {
+            words.addAll(HESSIAN);
+            words.addAll(BOLT);
+        }
+        words.addAll(List.of(
+                "-Djava.net.preferIPv4Stack=true",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+                "-Dio.netty.jfr.enabled=false",
+                // jetcd needs no name resolved, so it gets no socket for DNS.
+                "-Dvertx.disableDnsResolver=true",
+                // The JVM must not print among the answers of a client.
+                "-Xlog:disable",
+                // Native libraries are unpacked there, and a killed process leaves them behind.
+                "-Djava.io.tmpdir=" + directory,
+                "-Dlogging.path=" + directory,
+                "-cp",
+                classPath,
+                "io.concordat.benchmark." + main));
+        return words;
+    }
+
+    private static String classPath(String module) throws IOException {
+        Path target = Plan.path("programs").resolve(module).resolve("target");
+        return target.resolve("classes")
+                + File.pathSeparator
+                + Files.readString(target.resolve("classpath")).strip();
+    }
+
+    private static String withConcordat(String build) throws IOException {
+        return Plan.text(build + "-classpath") + File.pathSeparator + classPath("concordat");
+    }
+
+    private List<String> withPort(List<String> more) {
+        return Stream.concat(Stream.of(Integer.toString(port)), more.stream()).toList();
+    }
+
+    private String newKey() throws IOException, InterruptedException {
+        String file = directory.resolve("key.p12").toString();
+        List<String> keytool = List.of(JDK.resolve("keytool").toString(), "-genkeypair", "-keystore", file);
+        List<String> key = List.of("-storepass", SharedKey.PASSWORD, "-keyalg", "EC", "-dname", "CN=benchmark");
+        finish(command(keytool, key), "keytool");
+        return file;
+    }
+
+    private ProcessBuilder command(List<String> program, List<String> arguments) {
+        return new ProcessBuilder(
+                        Stream.concat(program.stream(), arguments.stream()).toList())
+                .directory(directory.toFile());
+    }
+
+    private Process logged(ProcessBuilder builder, String name) throws IOException {
+        return children.start(builder.redirectErrorStream(true).redirectOutput(log(name)));
+    }
+
+    private File log(String name) {
+        return directory.resolve(name + ".log").toFile();
+    }
+
+    private void finish(ProcessBuilder builder, String name) throws IOException, InterruptedException {
+        if (logged(builder, name).waitFor() != 0) {
+            throw new IOException(name + " has failed; see " + log(name));
+        }
+    }
+
+    private void awaitReady(Process node, int number) throws IOException, InterruptedException {
+        Path log = log("node-" + number).toPath();
+        long began = System.nanoTime();
+        while (!READY.matcher(Files.readString(log, StandardCharsets.ISO_8859_1)).find()) {
+            if (node.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() - began > LONGEST_START.toNanos()) {
+                throw new IOException("a node of " + system.label + " has not started; see " + log);
+            }
+        }
+    }
+}

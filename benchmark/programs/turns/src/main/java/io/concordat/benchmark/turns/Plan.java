@@ -1,0 +1,56 @@
+package io.concordat.benchmark.turns;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a run measures. {@code benchmark/run} checks its options, and passes them as system properties.
+ *
+ * @param measured the time of one turn that counts
+ * @param limit the time that is left for the whole run
+ */
+record Plan(List<Contender> systems, List<Point> points, int warmUps, int passes, Duration measured, Duration limit) {
+    /** Before the measured time of a turn, so that queues are full and sleeping groups are awake. */
+    static final Duration SETTLING = Duration.ofMillis(200);
+
+    private static final Duration UNLIMITED = Duration.ofDays(365);
+
+    static Plan ofProperties() {
+        List<Point> points = new ArrayList<>();
+        list("points").forEach(outstanding -> points.add(new Point(1, Integer.parseInt(outstanding))));
+        if (number("clients") > 0) {
+            points.add(new Point(number("clients"), number("clients")));
+        }
+        return new Plan(
+                list("systems").stream().map(Contender::ofOption).toList(),
+                points,
+                number("warm-ups"),
+                number("passes"),
+                Duration.ofMillis(Math.round(1_000 * Double.parseDouble(text("seconds")))),
+                text("limit").isEmpty() ? UNLIMITED : Duration.ofSeconds(number("limit")));
+    }
+
+    int connections() {
+        return points.stream().mapToInt(Point::connections).max().orElse(1);
+    }
+
+    static String text(String name) {
+        return Objects.requireNonNull(System.getProperty("benchmark." + name), name);
+    }
+
+    static int number(String name) {
+        return Integer.parseInt(text(name));
+    }
+
+    static Path path(String name) {
+        return Path.of(text(name));
+    }
+
+    private static List<String> list(String name) {
+        return Arrays.stream(text(name).split(",", -1)).distinct().toList();
+    }
+}

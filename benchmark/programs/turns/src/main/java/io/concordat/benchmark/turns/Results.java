@@ -1,0 +1,151 @@
+package io.concordat.benchmark.turns;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/** The results of one run, which need not have reached its end. */
+final class Results {
+    /** Release 0.3 marks no turn as a warm-up. So many of its last passes count. */
+    private static final int UNMARKED_PASSES = 3;
+
+    private final Set<String> systems = new LinkedHashSet<>();
+    private final List<Turn> warmUps = new ArrayList<>();
+    private final List<Turn> turns = new ArrayList<>();
+    private final Map<String, Double> residentMib = new HashMap<>();
+    private final Map<String, String> droppedOut = new LinkedHashMap<>();
+    private String machine = "";
+
+    private Results() {}
+
+    static Results read(Path file) throws IOException {
+        Results results = new Results();
+        ObjectMapper json = new ObjectMapper();
+        List<String> lines = Files.readAllLines(file);
+        for (int i = 0; i < lines.size(); i++) {
+            try {
+                results.add(json.readTree(lines.get(i)));
+            } catch (JsonProcessingException | IllegalArgumentException e) {
+                throw new IOException("line " + (i + 1) + " is no result: " + e.getMessage(), e);
+            }
+        }
+        if (results.turns.isEmpty()) {
+            throw new IOException("it holds no measurement");
+        }
+        return results;
+    }
+
+    private void add(JsonNode line) {
+        if (line.has("machine")) {
+            machine = line.get("machine").asText();
+            line.path("systems").forEach(system -> systems.add(system.asText()));
+        } else if (line.has("residentKiB")) {
+            residentMib.put(
+                    line.required("system").asText(), line.get("residentKiB").asDouble() / 1_024);
+        } else if (line.has("droppedOut")) {
+            droppedOut.put(
+                    line.required("system").asText(), line.get("droppedOut").asText());
+        } else if (!line.isMissingNode()) {
+            Turn turn = Turn.of(line);
+            systems.add(turn.system());
+            (line.path("warmUp").asBoolean() ? warmUps : turns).add(turn);
+            List<Turn> passes = of(turn.system(), turn.point());
+            if (!line.has("warmUp") && passes.size() > UNMARKED_PASSES) {
+                turns.remove(passes.get(0));
+                warmUps.add(passes.get(0));
+            }
+        }
+    }
+
+    String machine() {
+        return machine;
+    }
+
+    List<String> systems() {
+        return List.copyOf(systems);
+    }
+
+    List<Point> points() {
+        return turns.stream().map(Turn::point).distinct().toList();
+    }
+
+    int passes() {
+        return passesIn(turns);
+    }
+
+    int warmUps() {
+        return passesIn(warmUps);
+    }
+
+    private static int passesIn(List<Turn> turns) {
+        return turns.stream()
+                .collect(Collectors.groupingBy(turn -> Map.entry(turn.system(), turn.point())))
+                .values()
+                .stream()
+                .mapToInt(List::size)
+                .max()
+                .orElse(0);
+    }
+
+    /** The reason for each system that has not lasted to the end. */
+    Map<String, String> droppedOut() {
+        return droppedOut;
+    }
+
+    double residentMib(String system) {
+        return residentMib.getOrDefault(system, Double.NaN);
+    }
+
+    /** Over the measured passes. */
+    double median(String system, Point point, ToDoubleFunction<Turn> figure) {
+        return median(of(system, point).stream().mapToDouble(figure));
+    }
+
+    /** Over all measured turns. */
+    double median(ToDoubleFunction<Turn> figure) {
+        return median(turns.stream().mapToDouble(figure).filter(Double::isFinite));
+    }
+
+    /** For each pass, the rate of {@code system} divided by that of {@code reference}; ascending. */
+    double[] ratios(String system, String reference, Point point) {
+        List<Turn> own = of(system, point);
+        List<Turn> other = of(reference, point);
+        return IntStream.range(0, Math.min(own.size(), other.size()))
+                .mapToDouble(pass -> own.get(pass).rate() / other.get(pass).rate())
+                .sorted()
+                .toArray();
+    }
+
+    /** In the measured passes. */
+    long failed(String system) {
+        return turns.stream()
+                .filter(turn -> turn.system().equals(system))
+                .mapToLong(Turn::failed)
+                .sum();
+    }
+
+    private List<Turn> of(String system, Point point) {
+        return turns.stream()
+                .filter(turn -> turn.system().equals(system) && turn.point().equals(point))
+                .toList();
+    }
+
+    static double median(DoubleStream values) {
+        double[] sorted = values.sorted().toArray();
+        return sorted.length == 0 ? Double.NaN : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}

@@ -1,0 +1,165 @@
+package io.concordat.benchmark.turns;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Starts all systems and loads them in short turns, so that a drift of the machine's speed hits all alike. A pass gives
+ * each system one turn at each point. Writes the results as lines of JSON. A system that breaks drops out, and the
+ * others go on. Ends with status 1 if that has happened, or if a command has failed in a measured pass.
+ */
+public final class Turns {
+    private final Plan plan;
+    private final long deadline;
+    private final Writer results;
+    private final List<RunningSystem> systems = new ArrayList<>();
+
+    /** A system still compiles and flushes after its turn, so no system may always follow the same one. */
+    private final Random order = new Random(1);
+
+    private long lastPassNanos;
+    private boolean flawed;
+
+    private Turns(Plan plan, Writer results) {
+        this.plan = plan;
+        this.deadline = System.nanoTime() + plan.limit().toNanos();
+        this.results = results;
+    }
+
+    public static void main(String[] arguments) throws InterruptedException {
+        Plan plan = Plan.ofProperties();
+        endAtTheLimit(plan);
+        try (Writer results = Files.newBufferedWriter(Plan.path("results"))) {
+            Turns turns = new Turns(plan, results);
+            turns.run();
+            System.exit(turns.flawed ? 1 : 0);
+        } catch (IOException e) {
+            fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** For a system that hangs. A run that is only slow leaves out passes, and ends before. */
+    private static void endAtTheLimit(Plan plan) {
+        var unused = Executors.newSingleThreadScheduledExecutor()
+                .schedule(
+                        () -> fail("the time is up; raise --limit, or measure fewer systems"),
+                        plan.limit().toMillis(),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private static void fail(String reason) {
+        System.err.println("benchmark: " + reason);
+        System.exit(1);
+    }
+
+    private void run() throws IOException, InterruptedException {
+        ObjectNode first = line().put("machine", Plan.text("machine"));
+        plan.systems().forEach(system -> first.withArray("systems").add(system.label));
+        write(first);
+        start();
+        // If the time does not suffice, warming up and measuring share it as planned.
+        long left = deadline - System.nanoTime();
+        long warmUntil = deadline - left / (plan.warmUps() + plan.passes()) * plan.passes();
+        for (int pass = 1; pass <= plan.warmUps() && System.nanoTime() + lastPassNanos / 2 < warmUntil; pass++) {
+            pass(pass, true);
+        }
+        for (int pass = 1; pass <= plan.passes() && (pass == 1 || anotherPassFits()); pass++) {
+            pass(pass, false);
+        }
+        for (RunningSystem running : systems) {
+            write(line().put("system", running.system.label).put("residentKiB", running.residentKib()));
+        }
+    }
+
+    private boolean anotherPassFits() {
+        return System.nanoTime() + lastPassNanos + lastPassNanos / 8 < deadline;
+    }
+
+    private void start() throws IOException, InterruptedException {
+        // A start also waits for an election, so there are more threads than cores.
+        ExecutorService starting =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors() + 1);
+        Map<Contender, Future<RunningSystem>> launches = new LinkedHashMap<>();
+        int port = Plan.number("base-port");
+        for (Contender system : plan.systems()) {
+            launches.put(system, starting.submit(new Launch(system, port, plan.connections())::start));
+            port += system.ports();
+        }
+        for (Map.Entry<Contender, Future<RunningSystem>> launch : launches.entrySet()) {
+            try {
+                systems.add(launch.getValue().get());
+                System.err.println("benchmark: " + launch.getKey().label + " is running");
+            } catch (ExecutionException e) {
+                droppedOut(launch.getKey(), Objects.requireNonNullElse(e.getCause(), e));
+            }
+        }
+    }
+
+    private void pass(int number, boolean warmUp) throws IOException {
+        System.err.println("benchmark: " + (warmUp ? "warm-up " : "pass ") + number);
+        long began = System.nanoTime();
+        for (Point point : plan.points()) {
+            List<RunningSystem> shuffled = new ArrayList<>(systems);
+            Collections.shuffle(shuffled, order);
+            for (RunningSystem running : shuffled) {
+                turn(running, point, warmUp);
+            }
+        }
+        lastPassNanos = System.nanoTime() - began;
+    }
+
+    private void turn(RunningSystem running, Point point, boolean warmUp) throws IOException {
+        ObjectNode result;
+        try {
+            result = running.turn(point, plan.measured(), () -> cpuOfAllBut(running));
+        } catch (IOException e) {
+            systems.remove(running);
+            running.kill();
+            droppedOut(running.system, e);
+            return;
+        }
+        flawed |= !warmUp && Turn.of(result).failed() > 0;
+        write(result.put("warmUp", warmUp));
+    }
+
+    private void droppedOut(Contender system, Throwable cause) throws IOException {
+        if (Children.runIsEnding()) {
+            return;
+        }
+        String reason = cause instanceof IOException ? cause.getMessage() : cause.toString();
+        System.err.println("benchmark: " + system.label + " has dropped out: " + reason);
+        write(line().put("system", system.label).put("droppedOut", reason));
+        flawed = true;
+    }
+
+    private long cpuOfAllBut(RunningSystem loaded) {
+        return systems.stream()
+                .filter(other -> !other.equals(loaded))
+                .mapToLong(RunningSystem::cpuNanos)
+                .sum();
+    }
+
+    private static ObjectNode line() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    private void write(ObjectNode line) throws IOException {
+        results.write(line + "\n");
+        results.flush();
+    }
+}
