@@ -41,10 +41,6 @@ public final class SegmentStore implements FileLog {
         new SegmentManifest(segmentBytes, 1, 1, 0).write(folder);
     }
 
-    public static boolean exists(Path folder) {
-        return Files.exists(folder.resolve(SegmentManifest.NAME));
-    }
-
     /**
      * Reads and checks all segments.
      *
