@@ -12,7 +12,7 @@ public enum TurnRule {
     TO_ELECT,
     /**
      * PBFT: a replica needs a turn for all that it does without work, between a start or a wake-up and its sleep. It
-     * must have no timeout while it is idle, keep its leader while it waits, and tolerate ticks that are 50 ms apart.
+     * must have no timeout while it is idle, keep its leader while it waits, and tolerate ticks that are 160 ms apart.
      */
     TO_IDLE
 }
