@@ -288,9 +288,10 @@ public final class PbftProtocol implements Protocol {
         return contact.progress();
     }
 
+    /** Backups complain of a primary that is idle for 5/8 of the request timeout; see {@link PrimaryMonitor}. */
     @Override
     public long longestPauseNanos() {
-        return core.config.forwardNanos();
+        return core.config.requestNanos() * 3 / 8;
     }
 
     @Override
