@@ -25,12 +25,27 @@ final class Readiness {
     private boolean behind = true;
     private long goal = NO_GOAL;
     private long goalAt;
+    private boolean resuming;
+    private long resumedAt;
     private volatile int leader;
 
     /** {@code firstEntry} of the epoch holds the configuration and no command. */
     Readiness(Conditions conditions, long firstEntry) {
         this.firstEntry = firstEntry;
         this.conditions = conditions;
+    }
+
+    /**
+     * A tick that is very late shows that the replica was paused. It then first reads the messages that have waited
+     * for it, so for a moment it does not know how far the group is.
+     */
+    void ticked(long due, long now) {
+        if (now - due > BEHIND_NANOS) {
+            resuming = true;
+            resumedAt = now;
+        } else if (now - resumedAt >= CAUGHT_UP_NANOS) {
+            resuming = false;
+        }
     }
 
     void update(Protocol protocol, Protocol.Status status, long applied, long now) {
@@ -49,7 +64,13 @@ final class Readiness {
                 goal = NO_GOAL;
             }
         } else {
-            measureLag(protocol.catchUpIndex(), Math.max(firstEntry, applied), now);
+            if (resuming && !status.role().leads()) {
+                behind = true;
+                goal = NO_GOAL;
+                conditions.raise(Condition.BEHIND, "it was paused, and does not know yet how far the group is");
+            } else {
+                measureLag(protocol.catchUpIndex(), Math.max(firstEntry, applied), now);
+            }
             conditions.clear(Condition.NO_QUORUM);
         }
         // Conditions are cleared last: between two of them the replica must not appear ready.

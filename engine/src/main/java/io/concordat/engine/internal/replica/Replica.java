@@ -454,6 +454,7 @@ public final class Replica extends ReplicaLoop {
                 }
                 gate.releaseIfRoom();
                 batcher.tick(now, listener::progressOfLearners);
+                readiness.ticked(due, now);
                 refreshStatus();
                 ticker.ticked(now);
             });
