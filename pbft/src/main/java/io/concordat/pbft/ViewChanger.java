@@ -197,14 +197,19 @@ final class ViewChanger {
     }
 
     /**
-     * The primary follows a replica that waits alone for the next view, and the backups follow the primary. That costs
-     * some messages and no timeout. Each view serves for a while first, because that replica may be Byzantine.
+     * Follows a replica that waits alone for the next view. That costs some messages and no timeout. Each view serves
+     * for a while first, because that replica may be Byzantine. Without complaints every voter follows, since the
+     * primary may be the faulty one.
      *
      * <p>Where there are complaints, replicas leave together, so this happens only during a recovery from a state loss.
-     * The returning replica votes only in a later view, and those that wait between views do not answer it.
+     * The returning replica votes only in a later view, and those that wait between views do not answer it. Only the
+     * primary follows then, because it takes the backups along, whereas a backup could be left alone itself.
      */
     private void follow() {
-        if (!core.view.leads() || core.now() < followAgainAt || (core.config.complains() && returning.isEmpty())) {
+        boolean follows = core.config.complains()
+                ? core.view.leads() && !returning.isEmpty()
+                : core.view.active() && !core.view.silent();
+        if (!follows || core.now() < followAgainAt) {
             return;
         }
         // Replicas leave only for the view after one that has begun: PbftStateLossRecovery.firstView relies on it.
