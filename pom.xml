@@ -590,6 +590,7 @@
       <properties>
         <main.source.checks>-proc:none</main.source.checks>
         <spotless.check.skip>true</spotless.check.skip>
+        <test.jvm.speed>${test.process.speed} -Xmn192m</test.jvm.speed>
         <test.excluded.groups>nightly | seeds | process | tool | root</test.excluded.groups>
         <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</surefire.excludesFile>
       </properties>
