@@ -1,8 +1,6 @@
 package io.concordat.cli.command;
 
-import io.concordat.api.Outcome;
 import io.concordat.change.ClusterMember;
-import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Succession;
@@ -10,19 +8,10 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.MemberArgument;
-import io.concordat.client.ClusterClient;
 import io.concordat.error.ErrorCode;
-import io.concordat.files.ClientFile;
-import io.concordat.files.ClusterFile;
-import io.concordat.files.EpochsFile;
-import io.concordat.files.FileErrors;
 import io.concordat.files.HostAddress;
 import io.concordat.node.Json;
 import io.concordat.node.NodeProcesses;
-import io.concordat.remote.ClusterConnection;
-import io.concordat.remote.ConnectionPool;
-import io.concordat.services.Services;
-import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -41,7 +30,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,10 +49,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ClusterCommand {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WITHOUT_REMOVED = Duration.ofSeconds(10);
-    /** A node hashes its state only at an index that it has reached. */
-    private static final long NO_HASH = Long.MAX_VALUE;
 
     private static final int FOLLOWED_LINES = 20;
     private static final long POLL_NANOS = Duration.ofMillis(200).toNanos();
@@ -74,20 +59,21 @@ public final class ClusterCommand {
             description = "Start every member that is not running, and return when the cluster serves requests.")
     int up(@Mixin ClusterDirectory location, @Mixin Output output) throws IOException {
         Path directory = location.directory();
-        try (ClientWarmUp warmUp = new ClientWarmUp(directory)) {
-            NodeProcesses processes = new NodeProcesses(directory, System.getProperty("java.class.path"), warmUp);
+        try (EarlyClient client = new EarlyClient(directory)) {
+            NodeProcesses processes = new NodeProcesses(directory, System.getProperty("java.class.path"), client);
+            ServiceWait service = new ServiceWait(processes, client);
             long began = System.nanoTime();
             TreeSet<Integer> started = new TreeSet<>();
             List<Integer> more = processes.startAll(START_TIMEOUT);
             List<Integer> leaving = justRemoved(processes);
-            if (!leaving.isEmpty() && !serves(processes)) {
+            if (!leaving.isEmpty() && !service.comesWithin(WITHOUT_REMOVED)) {
                 started.addAll(processes.startAll(leaving, START_TIMEOUT));
                 began = System.nanoTime();
             }
             do {
                 started.addAll(more);
                 Duration left = START_TIMEOUT.minusNanos(System.nanoTime() - began);
-                awaitService(processes, left);
+                service.await(left);
                 // A node that was killed a moment ago may have seemed to run until now.
                 more = processes.startAll(left);
             } while (!more.isEmpty());
@@ -110,91 +96,6 @@ public final class ClusterCommand {
                         && history.memberAround(history.epoch(), node).isPresent()
                         && !processes.inUse(node))
                 .toList();
-    }
-
-    private static boolean serves(NodeProcesses processes) {
-        try {
-            awaitService(processes, WITHOUT_REMOVED);
-            return true;
-        } catch (CommandFailed e) {
-            return false;
-        }
-    }
-
-    private static void awaitService(NodeProcesses processes, Duration timeout) {
-        ClientFile identity = ClientFile.read(ClientOptions.identity(processes.clientDirectory()));
-        EpochHistory history = processes.history();
-        try {
-            // Later commands then find the members, also if all that this directory knew are gone.
-            EpochsFile.write(processes.clientDirectory(), history);
-        } catch (IOException readOnly) {
-            Output.say("note: the epochs of the nodes cannot be saved: " + FileErrors.describe(readOnly));
-        }
-        Configuration newest = history.configuration();
-        ClusterFile first = processes.cluster();
-        try (ConnectionPool pool = new ConnectionPool(processes.clientDirectory(), first, history, identity)) {
-            for (ClusterFile.GroupEntry group : (newest == null ? first : first.at(newest)).groups()) {
-                awaitGroup(processes, pool, group.name(), timeout);
-            }
-        }
-    }
-
-    private static void awaitGroup(NodeProcesses processes, ConnectionPool pool, String group, Duration timeout) {
-        try (ClusterConnection connection = pool.connect(group)) {
-            requireEqualSettings(processes, connection.client());
-            awaitQuery(connection.client(), timeout);
-            processes.members().forEach(node -> awaitJoined(processes, connection.client(), node, timeout));
-        } catch (CommandFailed e) {
-            if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
-                throw e;
-            }
-            throw new CommandFailed(
-                            ErrorCode.NOT_READY,
-                            "the nodes run, but group " + group + " does not serve: " + e.getMessage(),
-                            "a leader within 30 s")
-                    .next("See `concordat status` and `concordat cluster logs`.");
-        }
-    }
-
-    /** Nodes refuse a node whose settings differ from theirs. It refuses this client for the same reason. */
-    private static void requireEqualSettings(NodeProcesses processes, ClusterClient client) {
-        for (int node : processes.members()) {
-            try {
-                ClientOptions.await(client.status(node, NO_HASH, Duration.ZERO, STATUS_TIMEOUT), STATUS_TIMEOUT);
-            } catch (CommandFailed e) {
-                if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
-                    throw new CommandFailed(
-                                    ErrorCode.WRONG_CONFIGURATION,
-                                    "node " + node + " has not joined: " + e.getMessage(),
-                                    "equal settings in every cluster.toml")
-                            .next("Use the same cluster.toml on all nodes; `concordat config set`"
-                                    + " changes a running cluster.");
-                }
-            }
-        }
-    }
-
-    /**
-     * Returns when the group serves: a linearizable read needs all that a write needs, and changes nothing. Any answer
-     * will do, also the one that there is no such service.
-     */
-    private static void awaitQuery(ClusterClient client, Duration timeout) {
-        Outcome outcome = ClientOptions.await(client.query(Services.prefix("health"), timeout), timeout);
-        if (outcome instanceof Outcome.Refused refused) {
-            throw CommandFailed.of(refused.code(), refused.message());
-        }
-        if (outcome instanceof Outcome.Unknown unknown) {
-            throw CommandFailed.of("NO_QUORUM", unknown.message());
-        }
-    }
-
-    /** A learner follows no leader, and may need long to catch up. */
-    private static void awaitJoined(NodeProcesses processes, ClusterClient client, int node, Duration timeout) {
-        if (client.nodes().contains(node)) {
-            Supplier<StatusReply> status =
-                    () -> ClientOptions.await(client.status(node, NO_HASH, Duration.ZERO, timeout), timeout);
-            new JoinWait(node, status, () -> processes.inUse(node)).await(timeout);
-        }
     }
 
     @Command(name = "down", description = "Stop every node cleanly.")
