@@ -465,6 +465,8 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>${main.source.checks}</arg>
+            <!-- Otherwise each new shape of a concatenation generates classes when it first runs, which slows the start. -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>-Xmaxwarns</arg>
             <arg>1000</arg>
             <arg>-parameters</arg>

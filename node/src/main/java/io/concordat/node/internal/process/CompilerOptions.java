@@ -16,12 +16,16 @@ public final class CompilerOptions {
             List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6");
 
     /**
-     * Most code of a node runs once per batch, a few hundred times a second. With the usual threshold of 5,000 calls,
-     * it would stay in the slow code that collects profiles for the first minute of load. Long loops, by contrast, are
-     * typical of the start, and are over before their optimised code is ready.
+     * A start calls thousands of methods a few hundred times, and never again. Compiling them takes longer than it
+     * saves. The same holds for its long loops, which are over before their optimised code is ready.
      */
-    private static final List<String> THRESHOLDS =
-            List.of("-XX:Tier4InvocationThreshold=1000", "-XX:Tier4BackEdgeThreshold=320000");
+    private static final List<String> THRESHOLDS = List.of(
+            "-XX:Tier3InvocationThreshold=1500",
+            "-XX:Tier3MinInvocationThreshold=800",
+            "-XX:Tier3CompileThreshold=15000",
+            "-XX:Tier4InvocationThreshold=4000",
+            "-XX:Tier4MinInvocationThreshold=4000",
+            "-XX:Tier4BackEdgeThreshold=320000");
 
     private CompilerOptions() {}
 
