@@ -27,11 +27,22 @@ public final class CompilerOptions {
             "-XX:Tier4MinInvocationThreshold=4000",
             "-XX:Tier4BackEdgeThreshold=320000");
 
+    /**
+     * Ciphers and hashes use the processor's own instructions only once their callers are optimised, and are then many
+     * times faster. A caller runs once for 16 KiB or more, so a member that catches up would wait for 80 MiB.
+     */
+    private static final List<String> CRYPTOGRAPHY_FIRST = List.of(
+            "-XX:CompileCommand=quiet",
+            "-XX:CompileCommand=CompileThresholdScaling,com/sun/crypto/provider/*.*,0.02",
+            "-XX:CompileCommand=CompileThresholdScaling,sun/security/provider/DigestBase.*,0.02");
+
     private CompilerOptions() {}
 
     public static List<String> of(int cores) {
         return cores > FEW_CORES
                 ? List.of()
-                : Stream.concat(LESS_INLINING.stream(), THRESHOLDS.stream()).toList();
+                : Stream.of(LESS_INLINING, THRESHOLDS, CRYPTOGRAPHY_FIRST)
+                        .flatMap(List::stream)
+                        .toList();
     }
 }
