@@ -6,25 +6,24 @@ package io.concordat.raft;
  * tick to the next. A paused, cold or overloaded replica is patient by itself, and every timeout still ends after some
  * ticks.
  *
- * <p>A tick counts for a quarter of the election timeout at most, because an idle replica ticks that seldom. During an
- * election the replica ticks every 10 ms, and a late tick counts for no more: votes need signatures and synced writes,
- * which are slowest just after a start, and an election that runs out wastes them.
+ * <p>A tick counts for as long as the next one may take if it is on time. An idle replica ticks seldom, so that is a
+ * quarter of the election timeout. A replica that elects or replicates ticks every 10 ms.
  *
  * <p>Timers hold real times, and are postponed by what this clock loses. Leases and heartbeats never use it.
  */
 final class OwnClock {
     private static final long TICK_NANOS = 10_000_000;
-    private static final int TICKS_OF_ELECTION = 50;
+    private static final int TICKS_PER_TIMEOUT = 50;
 
     private final long mostPerTick;
-    private final long mostInElection;
+    private final long mostWhenBusy;
     private boolean started;
     /** Time after this does not count until the next tick. */
     private long countsUntil;
 
     OwnClock(long electionNanos) {
         this.mostPerTick = electionNanos / 4;
-        this.mostInElection = Math.min(mostPerTick, Math.max(TICK_NANOS, electionNanos / TICKS_OF_ELECTION));
+        this.mostWhenBusy = Math.min(mostPerTick, Math.max(TICK_NANOS, electionNanos / TICKS_PER_TIMEOUT));
     }
 
     /** Returns how much of the time since the last call does not count. */
@@ -38,9 +37,9 @@ final class OwnClock {
     }
 
     /** A tick has come at {@code nanos}, or was skipped on purpose. */
-    void ticked(long nanos, boolean electing) {
-        long until = nanos + (electing ? mostInElection : mostPerTick);
-        countsUntil = started && !electing ? Math.max(countsUntil, until) : until;
+    void ticked(long nanos, boolean busy) {
+        long until = nanos + (busy ? mostWhenBusy : mostPerTick);
+        countsUntil = started && !busy ? Math.max(countsUntil, until) : until;
         started = true;
     }
 }

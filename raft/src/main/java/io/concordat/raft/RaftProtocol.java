@@ -75,7 +75,7 @@ public final class RaftProtocol implements Protocol {
         }
         if (event instanceof Event.Tick) {
             lastTick = now;
-            clock.ticked(now, roles.current().electing());
+            clock.ticked(now, idleNanos() == 0);
         }
     }
 

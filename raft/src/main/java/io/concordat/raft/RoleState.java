@@ -23,7 +23,7 @@ interface RoleState {
     /** A message of the current term (pre-vote replies: of any), except those that every role answers alike. */
     Transition received(int sender, RaftMessage message);
 
-    /** Whether a new term has begun and has no established leader yet. See {@link OwnClock}. */
+    /** Whether a new term has begun and has no established leader yet. The replica does not rest then. */
     default boolean electing() {
         return false;
     }

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 /** Replicas that did not run for a while: what their timers and cluster time may conclude from it. */
 class PauseRulesTest {
     private static final long MILLI = 1_000_000;
+    private static final int TICKS_PER_TIMEOUT = 50;
 
     /** Ticks come late, every time: the process is throttled, or its heap is nearly full. */
     private static void tickLate(TestCluster c, int count) {
@@ -38,8 +39,28 @@ class PauseRulesTest {
         TestCluster c = TestCluster.led(3, 1);
         c.at(1).autoSync = false;
         c.propose(1);
-        tickLate(c, 5);
+        tickLate(c, TICKS_PER_TIMEOUT + 2);
         assertThat(c.at(1).leads()).isFalse();
+    }
+
+    /** On cold machines the first entries take seconds, while ticks are only a little late. */
+    @Test
+    void aBusyLeaderWaitsForItsFollowersAsManyTicksAsOnAFastMachine() {
+        TestCluster c = TestCluster.led(3, 1);
+        c.isolate(1);
+        c.propose(1);
+        tickLeaderLate(c, TICKS_PER_TIMEOUT - 20);
+        assertThat(c.at(1).leads()).isTrue();
+        tickLeaderLate(c, 22);
+        assertThat(c.at(1).leads()).isFalse();
+    }
+
+    private static void tickLeaderLate(TestCluster c, int count) {
+        for (int i = 0; i < count; i++) {
+            c.now += 40 * MILLI;
+            c.tick(1);
+            c.settle();
+        }
     }
 
     @Test
