@@ -16,25 +16,21 @@ public final class CompilerOptions {
             List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6");
 
     /**
-     * A start calls thousands of methods a few hundred times, and never again. Compiling them takes longer than it
-     * saves. The same holds for its long loops, which are over before their optimised code is ready.
+     * Most code of a node runs once per batch, a few hundred times a second. With the usual threshold of 5,000 calls,
+     * it would stay in the slow code that collects profiles for the first minute of load. Long loops, by contrast, are
+     * typical of the start, and are over before their optimised code is ready.
      */
-    private static final List<String> THRESHOLDS = List.of(
-            "-XX:Tier3InvocationThreshold=1500",
-            "-XX:Tier3MinInvocationThreshold=800",
-            "-XX:Tier3CompileThreshold=15000",
-            "-XX:Tier4InvocationThreshold=4000",
-            "-XX:Tier4MinInvocationThreshold=4000",
-            "-XX:Tier4BackEdgeThreshold=320000");
+    private static final List<String> THRESHOLDS =
+            List.of("-XX:Tier4InvocationThreshold=1000", "-XX:Tier4BackEdgeThreshold=320000");
 
     /**
      * Ciphers and hashes use the processor's own instructions only once their callers are optimised, and are then many
-     * times faster. A caller runs once for 16 KiB or more, so a member that catches up would wait for 80 MiB.
+     * times faster. A caller runs once for 16 KiB or more, so a member that catches up would wait for 20 MiB.
      */
     private static final List<String> CRYPTOGRAPHY_FIRST = List.of(
             "-XX:CompileCommand=quiet",
-            "-XX:CompileCommand=CompileThresholdScaling,com/sun/crypto/provider/*.*,0.02",
-            "-XX:CompileCommand=CompileThresholdScaling,sun/security/provider/DigestBase.*,0.02");
+            "-XX:CompileCommand=CompileThresholdScaling,com/sun/crypto/provider/*.*,0.1",
+            "-XX:CompileCommand=CompileThresholdScaling,sun/security/provider/DigestBase.*,0.1");
 
     private CompilerOptions() {}
 
