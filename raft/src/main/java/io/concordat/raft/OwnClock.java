@@ -6,8 +6,9 @@ package io.concordat.raft;
  * tick to the next. A paused, cold or overloaded replica is patient by itself, and every timeout still ends after some
  * ticks.
  *
- * <p>A tick counts for as long as the next one may take if it is on time. An idle replica ticks seldom, so that is a
- * quarter of the election timeout. A replica that elects or replicates ticks every 10 ms.
+ * <p>A tick counts for as long as the next one may take if it is on time. A replica that may rest ticks seldom, so
+ * that is a quarter of the election timeout. It ticks every 10 ms during an election, as a leader with unfinished work,
+ * and shortly before its election timer runs out.
  *
  * <p>Timers hold real times, and are postponed by what this clock loses. Leases and heartbeats never use it.
  */

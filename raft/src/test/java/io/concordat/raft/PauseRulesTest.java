@@ -11,8 +11,12 @@ class PauseRulesTest {
 
     /** Ticks come late, every time: the process is throttled, or its heap is nearly full. */
     private static void tickLate(TestCluster c, int count) {
+        tickLate(c, count, 250);
+    }
+
+    private static void tickLate(TestCluster c, int count, long byMillis) {
         for (int i = 0; i < count; i++) {
-            c.now += 250 * MILLI;
+            c.now += byMillis * MILLI;
             c.tick(1);
             c.settle();
         }
@@ -49,18 +53,10 @@ class PauseRulesTest {
         TestCluster c = TestCluster.led(3, 1);
         c.isolate(1);
         c.propose(1);
-        tickLeaderLate(c, TICKS_PER_TIMEOUT - 20);
+        tickLate(c, TICKS_PER_TIMEOUT - 20, 40);
         assertThat(c.at(1).leads()).isTrue();
-        tickLeaderLate(c, 22);
+        tickLate(c, 22, 40);
         assertThat(c.at(1).leads()).isFalse();
-    }
-
-    private static void tickLeaderLate(TestCluster c, int count) {
-        for (int i = 0; i < count; i++) {
-            c.now += 40 * MILLI;
-            c.tick(1);
-            c.settle();
-        }
     }
 
     @Test
