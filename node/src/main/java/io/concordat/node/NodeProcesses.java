@@ -157,12 +157,13 @@ public final class NodeProcesses {
         for (int node : chosen) {
             if (process(node).isEmpty()) {
                 starting.add(launch(node));
-                started.add(node);
             }
         }
         long deadline = System.nanoTime() + timeout.toNanos();
         for (Starting one : starting) {
-            awaitReady(one, deadline);
+            if (awaitReady(one, deadline)) {
+                started.add(one.node);
+            }
         }
         return started;
     }
@@ -209,13 +210,17 @@ public final class NodeProcesses {
         return new Starting(node, builder.start(), log, from);
     }
 
-    private void awaitReady(Starting starting, long deadline) throws IOException, TimeoutException {
+    /** Returns false if another command has started the node meanwhile, and that process has got the directory. */
+    private boolean awaitReady(Starting starting, long deadline) throws IOException, TimeoutException {
         while (true) {
             String said = since(starting);
             if (said.contains("ready node=" + starting.node) || said.contains("removed node=" + starting.node)) {
-                return;
+                return true;
             }
             boolean dead = !starting.process.isAlive();
+            if (dead && process(starting.node).isPresent()) {
+                return false;
+            }
             if (dead || System.nanoTime() > deadline) {
                 throw new TimeoutException("node " + starting.node
                         + (dead ? " ended with status " + starting.process.exitValue() : " is not ready in time")

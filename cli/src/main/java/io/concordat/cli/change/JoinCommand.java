@@ -134,7 +134,7 @@ public final class JoinCommand extends ResultCommand {
             }
             return pid;
         } catch (TimeoutException e) {
-            // `cluster up` may have started it meanwhile.
+            // A process that still runs is only slow.
             return processes
                     .process(node)
                     .map(ProcessHandle::pid)
