@@ -288,10 +288,9 @@ public final class PbftProtocol implements Protocol {
         return contact.progress();
     }
 
-    /** Backups complain of a primary that is idle for 5/8 of the request timeout; see {@link PrimaryMonitor}. */
     @Override
     public long longestPauseNanos() {
-        return core.config.requestNanos() * 3 / 8;
+        return core.config.longestPauseNanos();
     }
 
     @Override

@@ -44,7 +44,7 @@ final class PrimaryMonitor {
     private long waited;
 
     private long forwardAfter;
-    /** On the own clock: how long the primary has had nothing in flight since the round was forwarded. */
+    /** On the own clock: how long the primary has had nothing in flight during this round. */
     private long idle;
 
     private long silence;
@@ -159,7 +159,7 @@ final class PrimaryMonitor {
 
     private void advance(long elapsed, Observation seen) {
         long own = seen.standing() == Standing.CURRENT ? Math.min(elapsed, TICK_NANOS) : 0;
-        idle = seen.idle() && waited >= config.forwardNanos() ? idle + own : 0;
+        idle = seen.idle() ? idle + own : 0;
         waited += Math.max(own, elapsed / SLOWEST_CLOCK);
         silence += seen.standing() == Standing.ISOLATED ? 0 : Math.min(elapsed, LONGEST_TICK_NANOS);
     }
@@ -178,7 +178,7 @@ final class PrimaryMonitor {
             return "has sent nothing for " + silence / 1_000_000 + " ms";
         }
         // After Aardvark (NSDI'09). Longer than the time to the second forward, because the first one may be lost.
-        return idle > patience() * 3 / 8 ? "orders requests too slowly" : null;
+        return idle > config.forwardNanos() + patience() * 3 / 8 ? "orders requests too slowly" : null;
     }
 
     long patience() {

@@ -97,6 +97,19 @@ class PrimaryMonitorTest {
     }
 
     @Test
+    void thePauseForALaggingMemberIsNoIdlenessAlthoughTheRoundHasWaitedForASlowSlot() {
+        long began = now;
+        while (now - began < 600) {
+            assertThat(tick(Awaited.ROUND)).isNull();
+        }
+        idle = true;
+        long proposalArrives = now + TestSignatures.CONFIG.longestPauseNanos() / MILLI + 300;
+        while (now < proposalArrives) {
+            assertThat(tick(Awaited.ROUND)).isNull();
+        }
+    }
+
+    @Test
     void aRoundIsForwardedAfterAQuarterAndAHalfAndThenOncePerTimeout() {
         assertThat(forwards(200)).containsExactly(500L, 1_000L, 3_000L, 5_000L);
     }
