@@ -13,6 +13,9 @@ final class KnownLeader {
     private final StepOutput out;
     private int leader;
     private long contact;
+    /** On the {@link OwnClock}: further messages of the leader may wait behind late ticks. */
+    private long aliveUntil;
+
     private boolean gone;
     private boolean leaderSigned;
     /** The highest commit index that a leader has reported to this incarnation; -1 before the first report. */
@@ -58,7 +61,17 @@ final class KnownLeader {
 
     /** Whether the leader sent something within the shortest election timeout: then no candidate is supported. */
     boolean alive(long now) {
-        return leader == self || (leader != 0 && !gone && now - contact < config.electionNanos());
+        return leader == self || (leader != 0 && !gone && now < aliveUntil);
+    }
+
+    /** The {@link OwnClock} has lost so much time. */
+    void postpone(long nanos) {
+        aliveUntil += nanos;
+    }
+
+    private void contacted(long nanos) {
+        contact = nanos;
+        aliveUntil = nanos + config.electionNanos();
     }
 
     /**
@@ -77,7 +90,7 @@ final class KnownLeader {
         }
         leaderSigned = signed || (leaderSigned && leader == node);
         leader = node;
-        contact = now;
+        contacted(now);
         gone = false;
         bindToLease(now);
         return true;
@@ -86,7 +99,9 @@ final class KnownLeader {
     /** Whether a shared heartbeat of {@code node} is news of the leader. It never makes a node the leader. */
     boolean heardFrom(int node, long nanos) {
         boolean news = node == leader && !gone && nanos > contact;
-        contact = news ? nanos : contact;
+        if (news) {
+            contacted(nanos);
+        }
         return news;
     }
 

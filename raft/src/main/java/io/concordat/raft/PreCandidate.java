@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /** Asks whether it would be elected before it disturbs the group with a new term (thesis §9.6). */
 final class PreCandidate extends Campaign {
     private final long round;
-    private final Set<Integer> refusedRivals = new TreeSet<>();
+    private final Set<Integer> answered = new TreeSet<>();
 
     PreCandidate(RaftCore core, long round) {
         super(core);
@@ -34,14 +34,14 @@ final class PreCandidate extends Campaign {
 
     /**
      * Breaks the tie with another pre-candidate whose log is equal: if both won, they would split the votes of a term.
-     * The one that goes first asks at once and refuses the other. It does so once in a round, because it may be unable
-     * to win.
+     * The one that goes first asks at once and refuses the other. It refuses only until the rival has answered,
+     * because it may be unable to win.
      */
     boolean goesBefore(int rival, PreVote request) {
         LogTail tail = core.log.tail();
         boolean tie =
                 request.term() == core.term() && request.lastTerm() == tail.term() && request.index() == tail.index();
-        if (!tie || rank(rival) < rank(core.self) || !refusedRivals.add(rival)) {
+        if (!tie || rank(rival) < rank(core.self) || answered.contains(rival)) {
             return false;
         }
         ask(rival, tail);
@@ -73,9 +73,10 @@ final class PreCandidate extends Campaign {
     @Override
     public Transition received(int sender, RaftMessage message) {
         // A reply to an earlier round says nothing about the present.
-        if (message instanceof PreVoteReply reply && reply.granted() && reply.round() == round && core.mayCampaign()) {
-            return granted(sender);
+        if (!(message instanceof PreVoteReply reply) || reply.round() != round) {
+            return Transition.NONE;
         }
-        return Transition.NONE;
+        answered.add(sender);
+        return reply.granted() && core.mayCampaign() ? granted(sender) : Transition.NONE;
     }
 }

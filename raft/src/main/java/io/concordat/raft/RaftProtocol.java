@@ -67,6 +67,7 @@ public final class RaftProtocol implements Protocol {
         long lost = clock.lost(now);
         if (lost > 0) {
             core.log.writes.postpone(lost);
+            core.leader.postpone(lost);
             roles.current().postpone(lost);
         }
         if (lastTick != Long.MIN_VALUE && now - lastTick > pauseNanos) {

@@ -349,12 +349,24 @@ class ElectionRulesTest {
     }
 
     @Test
-    void R92_aPreCandidateThatCannotWinRefusesItsRivalOnlyOnce() {
+    void twoMembersThatCampaignAtOnceNeedOneTermAlthoughTheyRepeatTheirQuestions() {
+        TestCluster c = TestCluster.led(3, 1);
+        c.at(1).crash();
+        c.tick(101);
+        c.network.clear();
+        c.tick(30);
+        c.settle();
+        assertThat(c.leader())
+                .hasValueSatisfying(leader -> assertThat(leader.term()).isEqualTo(2));
+    }
+
+    @Test
+    void R92_aPreCandidateThatCannotWinRefusesItsRivalOnlyUntilThatHasAnswered() {
         Bench b = new Bench(5);
         b.tick(101);
-        for (int i = 0; i < 2; i++) {
-            b.receive(2, new RaftMessage.PreVote(0, 1, 0, 1));
-        }
+        b.receive(2, new RaftMessage.PreVote(0, 1, 0, 1));
+        b.receive(2, new RaftMessage.PreVoteReply(0, b.lastSent(PreVote.class).round(), true));
+        b.receive(2, new RaftMessage.PreVote(0, 1, 0, 1));
         assertThat(b.sent(RaftMessage.PreVoteReply.class))
                 .extracting(RaftMessage.PreVoteReply::granted)
                 .containsExactly(false, true);

@@ -95,6 +95,20 @@ class PauseRulesTest {
     }
 
     @Test
+    void aFollowerWhoseHeartbeatsMayWaitBehindLateTicksSupportsNoCandidate() {
+        Bench b = new Bench(3);
+        b.tick(1);
+        b.receive(2, new RaftMessage.Heartbeat(1, 0, 0, 0));
+        b.cluster.now += 2_000 * MILLI;
+        b.tick(1);
+        b.receive(3, new RaftMessage.PreVote(1, 1, 0, 1));
+        assertThat(b.lastSent(RaftMessage.PreVoteReply.class).granted()).isFalse();
+        b.tick(TICKS_PER_TIMEOUT - 1);
+        b.receive(3, new RaftMessage.PreVote(1, 2, 0, 1));
+        assertThat(b.lastSent(RaftMessage.PreVoteReply.class).granted()).isTrue();
+    }
+
+    @Test
     void R94_aHeartbeatThatIsDueDoesNotWaitForTheNextTick() {
         Bench b = Bench.leader(3);
         b.silence();

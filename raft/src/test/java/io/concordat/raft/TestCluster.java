@@ -133,10 +133,15 @@ final class TestCluster {
         run(15);
     }
 
-    /** For up to four seconds, time passes only at {@code replica}; returns whether it leads then. */
+    /** For up to four seconds, only {@code replica} gets ticks; returns whether it leads then. */
     boolean campaign(TestReplica replica) {
         for (int i = 0; i < 400 && !replica.leads(); i++) {
             now += TICK;
+            // Otherwise the followers would count as paused, and stay with their leader.
+            replicas.values().stream()
+                    .filter(other -> other != replica && other.up && !other.leads())
+                    .filter(other -> other.protocol().status().leader() != 0)
+                    .forEach(other -> other.protocol().sleptUntil(now));
             replica.step(new Event.Tick());
             settle();
         }
