@@ -41,8 +41,10 @@ at_least() { awk -v a="$1" -v b="$2" 'BEGIN { exit !(a >= b) }'; }
 # a_group PROTOCOL NODES
 a_group() {
   local protocol=$1 nodes=$2 dir="$WORK/$1/cluster" steady writes leader node target began seconds
+  # The command sizes its cluster for the smallest heap. Such a cluster would refuse a part of the 1.6 MB in flight.
   "$CONCORDAT" jepsen run --protocol "$protocol" --workload counter --nemesis none --latency 150ms --bandwidth 2MiB \
     --rate 5 --clients "$nodes" --time 10m --set snapshot.every-commands=200000 --base-port "$(free_base_port)" \
+    --set limits.session-pending-bytes=2MiB --set limits.pending-bytes=8MiB --set limits.receiving-bytes=8MiB \
     --out "$WORK/$protocol" -o json > "$WORK/$protocol.json" 2> "$WORK/$protocol.log" &
   RUN=$!
   CLUSTERS+=("$dir")
