@@ -21,7 +21,8 @@ figures=()
 for protocol in ${PROTOCOLS:-raft pbft}; do
   dir="$WORK/$protocol"
   # The cluster must keep an engine revision that both programs can execute.
-  "${OLD:-$CONCORDAT}" init "$dir" --protocol "$protocol" --base-port "$(free_base_port)" > /dev/null || exit 1
+  "${OLD:-$CONCORDAT}" init "$dir" --protocol "$protocol" --base-port "$(free_base_port)" \
+    ${LOG_STORE:+--set "log.store=$LOG_STORE"} > /dev/null || exit 1
   CLUSTERS+=("$dir")
   "$CONCORDAT" cluster up "$dir" > /dev/null || exit 1
   "$CONCORDAT" bench --cluster "$dir" --outstanding 64 --sessions 16 --warmup 0s --duration 10m --until "$dir.over" \
