@@ -78,8 +78,8 @@ done
 expect "100 idle groups take ${IDLE[100]} % of a core, and one ${IDLE[1]} %" awk "BEGIN { exit !(${IDLE[100]} <= 3 * ${IDLE[1]}) }"
 
 spare_few_cores
-# A pause of two heartbeats wakes all groups, and so many cannot all be awake on few cores.
-start "$MOST" --set raft.election-timeout=3s --set pbft.request-timeout=20s \
+# So many PBFT groups cannot all change their view within the default timeout on few cores.
+start "$MOST" --set pbft.request-timeout=20s \
   || { expect "$MOST groups become ready" false; finish null; }
 READY=$SECONDS
 expect "$MOST groups execute a command" add 1

@@ -7,7 +7,8 @@ package io.concordat.protocol;
 public enum TurnRule {
     /**
      * Raft: a follower or candidate needs a turn while it has no leader. It keeps the turn after the election until it
-     * sleeps, because its heartbeats cost as much as the votes.
+     * sleeps, because its heartbeats cost as much as the votes. An idle leader whose quorum could sleep needs a turn to
+     * stay awake for another voter.
      */
     TO_ELECT,
     /**

@@ -34,6 +34,7 @@ import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.Configurations;
+import io.concordat.transport.Frame;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -153,6 +155,30 @@ final class CrowdedCluster {
             }
         }
         return most;
+    }
+
+    /** How many Raft groups send heartbeats of their own. A sleeping group may send a message now and then too. */
+    int groupsAwake() {
+        Set<Integer> awake = groupsThatSend(250);
+        awake.retainAll(groupsThatSend(250));
+        return awake.size();
+    }
+
+    private Set<Integer> groupsThatSend(long millis) {
+        Set<Integer> awake = new TreeSet<>();
+        world.network.observe((from, to, frame) -> {
+            if (frame.kind() == Frame.Kind.PEER && frame.group() >= 0 && frame.group() < groups) {
+                awake.add(frame.group());
+            }
+        });
+        pass(millis);
+        world.network.observe((from, to, frame) -> {});
+        return awake;
+    }
+
+    /** What the member sends to the others is lost, and its connections stay open. */
+    void silence(int node) {
+        members.forEach(other -> world.network.link(node, other.number).faults().cut = true);
     }
 
     <T> T await(CompletableFuture<T> future) {

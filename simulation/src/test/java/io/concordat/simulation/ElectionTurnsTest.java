@@ -38,6 +38,49 @@ class ElectionTurnsTest {
     }
 
     @Test
+    void aRaftFollowerThatHangsKeepsOnlySomeGroupsAwakeAndThenCatchesUpInAll() {
+        CrowdedCluster cluster = new CrowdedCluster("raft", SOME, Map.of());
+        cluster.millisUntilReady();
+        cluster.member(3).crash();
+        IntStream.range(0, SOME)
+                .mapToObj(group -> cluster.submit(group, ""))
+                .toList()
+                .forEach(cluster::await);
+        cluster.pass(4_000);
+        cluster.member(3).start();
+        while (!cluster.world.network.connected(1, 3) || !cluster.world.network.connected(2, 3)) {
+            cluster.pass(1);
+        }
+        cluster.pass(1);
+        cluster.member(3).process.end();
+        cluster.pass(2_000);
+
+        int turnsOfANode = 16;
+        assertThat(cluster.groupsAwake()).isBetween(turnsOfANode, 2 * turnsOfANode + 1);
+
+        cluster.member(3).crash();
+        cluster.member(3).start();
+
+        assertThat(cluster.millisUntilReady()).isLessThan(5_000);
+        cluster.pass(3_000);
+        assertThat(cluster.groupsAwake()).as("only main").isOne();
+    }
+
+    @Test
+    void manySleepingGroupsOutlastAShortSilenceOfAMemberButNotALongOne() {
+        CrowdedCluster cluster = new CrowdedCluster("raft", MANY, Map.of());
+        cluster.millisUntilReady();
+        cluster.pass(8_000);
+
+        cluster.silence(3);
+
+        cluster.pass(200);
+        assertThat(cluster.groupsAwake()).as("only main").isOne();
+        cluster.pass(200);
+        assertThat(cluster.groupsAwake()).isGreaterThan(MANY / 8);
+    }
+
+    @Test
     void aPrimaryThatWaitsForItsTurnOrdersAForwardedRequest() {
         CrowdedCluster cluster = new CrowdedCluster("pbft", MANY, Map.of());
         int group = cluster.waitingGroup();

@@ -9,7 +9,7 @@ final class ElectionTurn {
     private final Function<Protocol.Role, TurnRule> rules;
     private final TurnClaim claim;
     private final TurnToElect toElect;
-    private TurnToIdle toIdle;
+    private final TurnToIdle toIdle;
 
     /** {@code granted} runs on any thread when a wait has ended. */
     ElectionTurn(ElectionTurns turns, Function<Protocol.Role, TurnRule> rules, Runnable granted) {
@@ -50,9 +50,9 @@ final class ElectionTurn {
         policy(status).cannotSleep(now);
     }
 
-    void slept() {
-        toIdle = new TurnToIdle(claim);
-        claim.release();
+    /** See {@link TurnPolicy#sleeps}. */
+    boolean sleeps(long now, Protocol.Status status, Agreement agreement) {
+        return policy(status).sleeps(now, status, agreement);
     }
 
     void release() {

@@ -2,6 +2,8 @@ package io.concordat.engine.internal.idle;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Hash;
+import io.concordat.change.internal.EpochSettings;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -12,32 +14,28 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a replica may sleep: get no ticks, and so send no heartbeats. Its state must have stayed for a
- * while, and all connected voters must report the same one in their {@link SharedHeartbeats}. A voter that lags, or
- * whose release has no shared heartbeats, therefore keeps the group awake. Confined to the loop.
+ * Finds out whether a replica could sleep: get no ticks, and so send no heartbeats. Other voters must
+ * report the same state in their {@link SharedHeartbeats}. Confined to the loop.
  */
 public final class Quiescence {
-    /** A group that is used every second does not change the shared heartbeats each time. */
-    private static final long STEADY_NANOS = 2_000_000_000L;
-
     private final ReplicaContext context;
     private final Protocol protocol;
     private final BooleanSupplier unoccupied;
     private final Runnable wake;
     private final SharedHeartbeats heartbeats;
 
+    /** Release 0.2 ignores shared heartbeats, so each of its replicas needs those of its own group. */
+    private final boolean admitsOldestRelease;
+
     private List<Long> state = List.of();
-    private long since;
     private @Nullable QuiescentGroup announced;
     private boolean ticksSkipped;
-    /** 0 until the first sleep: after a start, other groups wait for the turn that this one holds until then. */
-    private long steadyNanos;
 
     /**
      * Announces nothing yet.
      *
      * @param unoccupied whether the engine has no work for this replica
-     * @param wake must lead to a call of {@link #permitsSleep} on the loop; any thread
+     * @param wake must lead to a call of {@link #agreement} on the loop; any thread
      */
     public Quiescence(
             ReplicaContext context,
@@ -50,6 +48,8 @@ public final class Quiescence {
         this.unoccupied = unoccupied;
         this.wake = wake;
         this.heartbeats = heartbeats;
+        this.admitsOldestRelease =
+                EpochSettings.decode(context.setup().settings()).revision() == Revisions.OLDEST;
     }
 
     /** Before a step: gives the protocol the shared heartbeats that it has missed. Returns whether it has slept. */
@@ -66,15 +66,14 @@ public final class Quiescence {
     }
 
     /** After a tick. {@code restNanos}: how late the next one may come, 0 for a busy replica. */
-    void ticked(long now, long restNanos) {
+    void ticked(long restNanos) {
         ticksSkipped = false;
         List<Long> present = restNanos == 0 ? List.of() : present();
         if (!present.equals(state)) {
             withdraw();
             state = present;
-            since = now;
         }
-        if (announced == null && !state.isEmpty() && now - since >= steadyNanos) {
+        if (announced == null && !state.isEmpty()) {
             announced = new QuiescentGroup(context.groupId(), hash(), wake);
             heartbeats.announce(announced, context.parts().loop, restNanos);
         }
@@ -94,13 +93,15 @@ public final class Quiescence {
         }
     }
 
-    /** If it does, the caller skips ticks, and asks again after each event. */
-    boolean permitsSleep() {
+    /** It may change with each event. */
+    Agreement agreement() {
         Set<Integer> agreeing = announced == null ? null : heartbeats.agreeing(announced);
-        boolean permits = agreeing != null && present().equals(state) && suffice(agreeing);
-        ticksSkipped |= permits;
-        steadyNanos = permits ? STEADY_NANOS : steadyNanos;
-        return permits;
+        return agreeing != null && present().equals(state) ? agreementOf(agreeing) : Agreement.TOO_FEW;
+    }
+
+    /** The replica skips its ticks from now on. */
+    void asleep() {
+        ticksSkipped = true;
     }
 
     private List<Long> present() {
@@ -108,21 +109,27 @@ public final class Quiescence {
         return free ? protocol.quiescentState() : List.of();
     }
 
-    /** With a quorum that includes the leader, the group would serve a request now. */
-    private boolean suffice(Set<Integer> agreeing) {
+    private Agreement agreementOf(Set<Integer> agreeing) {
         int leader = protocol.status().leader();
         int voters = 0;
         int equal = 0;
+        boolean oneDiffers = false;
         for (Membership.Member voter : context.setup().genesis().members()) {
             int node = voter.node();
             voters++;
             if (node == context.self() || agreeing.contains(node)) {
                 equal++;
-            } else if (node == leader || context.incarnations().connection(node) != null) {
-                return false;
+            } else if (node == leader) {
+                return Agreement.TOO_FEW;
+            } else {
+                oneDiffers |= context.incarnations().connection(node) != null;
             }
         }
-        return voters - equal <= FaultModel.of(context.everyMember()).tolerated(voters);
+        boolean quorum = voters - equal <= FaultModel.of(context.everyMember()).tolerated(voters);
+        if (!quorum || (oneDiffers && admitsOldestRelease)) {
+            return Agreement.TOO_FEW;
+        }
+        return oneDiffers ? Agreement.QUORUM : Agreement.ALL;
     }
 
     private long hash() {

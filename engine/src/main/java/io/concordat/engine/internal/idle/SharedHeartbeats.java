@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class SharedHeartbeats {
     private static final SortedMap<Integer, Long> NONE = Collections.emptySortedMap();
 
+    /** Roughly the CPU time that it takes to wake a group and to put it to sleep again. */
+    private static final long WAKING_NANOS = 5_000_000L;
+
     private final HostSetup setup;
     private final PeerIncarnations incarnations;
     private final GroupContext context;
@@ -174,9 +177,15 @@ public final class SharedHeartbeats {
     }
 
     /**
-     * A silence is detected after at most three and a half periods. Raft's shortest election timeout is at least four,
-     * so a follower is awake before its timer ends.
+     * How long a peer may be silent. With few groups, a silence is detected after at most three and a half periods.
+     * Raft's shortest election timeout is at least four, so a follower is awake before its timer ends. Many groups wait
+     * as long as it would take to wake them, because a false alarm would delay the next heartbeats and so cause another
+     * one. A group that gets a request wakes by itself.
      */
+    private long patienceNanos() {
+        return Math.max(5 * periodNanos / 2, own.size() * WAKING_NANOS);
+    }
+
     private synchronized List<Loop> watch() {
         long now = now();
         if (now - ranAt > 2 * periodNanos) {
@@ -184,7 +193,7 @@ public final class SharedHeartbeats {
         }
         ranAt = now;
         for (int node : new ArrayList<>(peers.keySet())) {
-            if (now - Objects.requireNonNull(peers.get(node)).heardAt > 5 * periodNanos / 2) {
+            if (now - Objects.requireNonNull(peers.get(node)).heardAt > patienceNanos()) {
                 disconnected(node);
             }
         }

@@ -120,7 +120,7 @@ public final class Ticker {
 
     public void ticked(long now) {
         long rest = parts.sleeps() ? rest() : 0;
-        quiescence.ticked(now, rest);
+        quiescence.ticked(rest);
         if (rest > 0 && !quiescence.hasQuiescentState() && protocol.status().leader() != 0) {
             turn.cannotSleep(now, protocol.status());
         }
@@ -137,10 +137,13 @@ public final class Ticker {
             return;
         }
         long rest = rest();
-        boolean sleeps = rest > 0 && quiescence.permitsSleep();
+        Agreement agreement = rest > 0 ? quiescence.agreement() : Agreement.TOO_FEW;
+        boolean sleeps = parts.sleeps() && turn.sleeps(parts.node.now(), protocol.status(), agreement);
+        if (sleeps) {
+            quiescence.asleep();
+        }
         if (sleeps && activity == Activity.RESTING) {
             become(Activity.ASLEEP);
-            turn.slept();
             reschedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
         } else if (rest == 0 || (!sleeps && activity == Activity.ASLEEP)) {
             become(Activity.WAKING);

@@ -8,6 +8,9 @@ interface TurnPolicy {
     /** Whether the replica may tick. Otherwise it is in the queue. {@code idle}: it has no work. */
     boolean permits(long now, Protocol.Status status, boolean idle);
 
+    /** Whether a replica that has been idle sleeps now. If it does, it holds no turn. Asked after each event. */
+    boolean sleeps(long now, Protocol.Status status, Agreement agreement);
+
     /** A message of a peer has arrived while the replica is in the queue. */
     default void peerIsAwake(long now) {}
 

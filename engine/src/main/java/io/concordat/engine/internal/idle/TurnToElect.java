@@ -11,11 +11,17 @@ final class TurnToElect implements TurnPolicy {
     /** A group that is still awake by then has work. */
     private static final long UNTIL_SLEEP_NANOS = 6 * FIRST_NANOS;
 
+    /** An election has signatures and syncs, and must end within a timeout on a cold node too. */
+    private static final int WEIGHT = 3;
+
     private final TurnClaim claim;
     private volatile long demandedUntil = Long.MIN_VALUE; // a monotonic clock may be negative
 
     /** Doubles while no leader is found, so that it exceeds any election timeout in the end. */
     private long length = FIRST_NANOS;
+
+    /** It leads, and has nothing to do but to bring a voter outside the quorum up to date. */
+    private boolean awaitsVoter;
 
     TurnToElect(TurnClaim claim) {
         this.claim = claim;
@@ -30,14 +36,26 @@ final class TurnToElect implements TurnPolicy {
     public boolean permits(long now, Protocol.Status status, boolean idle) {
         boolean seeks = status.leader() == 0
                 && (status.role() == Protocol.Role.FOLLOWER || status.role() == Protocol.Role.CANDIDATE);
-        if (claim.held() ? claim.heldFor(seeks ? length : Math.max(length, UNTIL_SLEEP_NANOS), now) : !seeks) {
+        boolean needsTurn = seeks || awaitsVoter;
+        if (claim.held() ? claim.heldFor(seeks ? length : Math.max(length, UNTIL_SLEEP_NANOS), now) : !needsTurn) {
             length = seeks ? Math.min(2 * length, LONGEST_NANOS) : FIRST_NANOS;
             claim.release();
         }
-        if (seeks) {
-            claim.take(now, 1);
+        if (needsTurn) {
+            claim.take(now, WEIGHT);
         }
         return !seeks || claim.held() || now < demandedUntil;
+    }
+
+    @Override
+    public boolean sleeps(long now, Protocol.Status status, Agreement agreement) {
+        awaitsVoter = agreement == Agreement.QUORUM && status.role() == Protocol.Role.LEADER;
+        if (awaitsVoter) {
+            claim.take(now, WEIGHT);
+        } else if (agreement != Agreement.TOO_FEW) {
+            claim.release();
+        }
+        return agreement != Agreement.TOO_FEW && !claim.held();
     }
 
     @Override

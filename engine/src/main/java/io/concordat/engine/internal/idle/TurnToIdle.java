@@ -44,6 +44,17 @@ final class TurnToIdle implements TurnPolicy {
     }
 
     @Override
+    public boolean sleeps(long now, Protocol.Status status, Agreement agreement) {
+        if (agreement != Agreement.ALL) {
+            return false;
+        }
+        sleepless = false;
+        followedPeer = false;
+        claim.release();
+        return true;
+    }
+
+    @Override
     public void peerIsAwake(long now) {
         followedPeer = followedPeer || claim.takeAhead(now, WEIGHT);
     }

@@ -281,10 +281,7 @@ public final class Replica extends ReplicaLoop {
 
     public void connected(int node, Transport.PeerHello theirs) {
         if (context.setup().genesis().contains(node)) {
-            post(() -> {
-                step(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
-                quiescence.withdraw();
-            });
+            stepLater(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
         }
     }
 

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 
 class ElectionTurnTest {
     private static final long SECOND = 1_000_000_000;
-    private static final int FIRST_WAITING = EpochHost.ELECTION_TURNS;
+    private static final int FIRST_WAITING = 16;
 
-    private final ElectionTurns turns = new ElectionTurns(FIRST_WAITING);
+    private final ElectionTurns turns = new ElectionTurns(EpochHost.ELECTION_TURNS);
     private final List<Integer> granted = new ArrayList<>();
-    private final List<ElectionTurn> replicas = IntStream.range(0, FIRST_WAITING + 2)
+    private final List<ElectionTurn> replicas = IntStream.range(0, FIRST_WAITING + 3)
             .mapToObj(number -> new ElectionTurn(turns, ElectionTurnTest::rule, () -> granted.add(number)))
             .toList();
 
@@ -36,6 +36,11 @@ class ElectionTurnTest {
         return replicas.get(replica).permits(seconds * SECOND, status, idle);
     }
 
+    private boolean sleeps(int replica, Protocol.Role role, Agreement agreement) {
+        Protocol.Status status = new Protocol.Status(role, 1, 1, 0, 1, Hash.ZERO, 1, "", false);
+        return replicas.get(replica).sleeps(0, status, agreement);
+    }
+
     @Test
     void anIdlePbftReplicaBetweenViewsQueuesAgainAfterItsTurn() {
         Protocol.Status left = new Protocol.Status(Protocol.Role.BACKUP, 1, 0, 0, 1, Hash.ZERO, 1, "", false);
@@ -48,7 +53,7 @@ class ElectionTurnTest {
     void anIdlePbftReplicaNeedsATurnAndOneWithWorkDoesNot() {
         assertThat(backupTicks(FIRST_WAITING, 1, true)).isFalse();
         assertThat(backupTicks(FIRST_WAITING, 1, false)).isTrue();
-        replicas.get(0).slept();
+        replicas.get(0).release();
         assertThat(granted).containsExactly(FIRST_WAITING + 1);
     }
 
@@ -57,7 +62,8 @@ class ElectionTurnTest {
         assertThat(backupTicks(0, 60, true)).isTrue();
         assertThat(granted).containsExactly(FIRST_WAITING);
         assertThat(backupTicks(0, 200, true)).isTrue();
-        replicas.get(0).slept();
+        assertThat(sleeps(0, Protocol.Role.BACKUP, Agreement.QUORUM)).isFalse();
+        assertThat(sleeps(0, Protocol.Role.BACKUP, Agreement.ALL)).isTrue();
         assertThat(backupTicks(0, 201, true)).isFalse();
     }
 
@@ -67,6 +73,7 @@ class ElectionTurnTest {
         ElectionTurn follower = replicas.get(FIRST_WAITING + 1);
         follower.peerIsAwake(SECOND, left);
         assertThat(follower.permits(SECOND, left, true)).isTrue();
+        replicas.get(FIRST_WAITING + 2).peerIsAwake(SECOND, left);
         replicas.get(0).release();
         assertThat(granted).isEmpty();
 
@@ -78,7 +85,7 @@ class ElectionTurnTest {
 
     @BeforeEach
     void allLookForALeader() {
-        assertThat(IntStream.range(0, replicas.size()).filter(replica -> !ticks(replica, 0, 0)))
+        assertThat(IntStream.range(0, FIRST_WAITING + 2).filter(replica -> !ticks(replica, 0, 0)))
                 .containsExactly(FIRST_WAITING, FIRST_WAITING + 1);
     }
 
@@ -86,10 +93,24 @@ class ElectionTurnTest {
     void aTurnPassesOnWhenItsReplicaSleeps() {
         assertThat(ticks(0, 20, 2)).isTrue();
         assertThat(granted).isEmpty();
-        replicas.get(0).release();
+        assertThat(sleeps(0, Protocol.Role.FOLLOWER, Agreement.QUORUM)).isTrue();
         assertThat(granted).containsExactly(FIRST_WAITING);
         assertThat(ticks(FIRST_WAITING, 21, 0)).isTrue();
         assertThat(ticks(FIRST_WAITING + 1, 21, 0)).isFalse();
+    }
+
+    @Test
+    void aLeaderSleepsUntilItHasATurnForAVoterThatDiffersAndKeepsItsPlaceMeanwhile() {
+        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.QUORUM))
+                .isTrue();
+        assertThat(ticks(FIRST_WAITING, 1, 1)).isTrue();
+        replicas.get(0).release();
+        assertThat(granted).containsExactly(FIRST_WAITING);
+
+        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.QUORUM))
+                .isFalse();
+        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.ALL)).isTrue();
+        assertThat(granted).containsExactly(FIRST_WAITING, FIRST_WAITING + 1);
     }
 
     @Test

@@ -190,7 +190,7 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     }
 
     /**
-     * A Raft group spends its turn waiting for a timeout. With slower timers, more groups fit into the same CPU time.
+     * A Raft group spends much of its turn waiting for heartbeats. With slower timers, more groups fit into the same CPU time.
      */
     @Override
     public final int electionTurns() {
