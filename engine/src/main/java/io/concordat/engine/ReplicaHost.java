@@ -164,7 +164,7 @@ public final class ReplicaHost implements AutoCloseable {
 
     /** The role of this node in {@code group}, which it hosts. */
     public GroupStatus status(int group) {
-        StatusReply now = metrics(group);
+        StatusReply now = unlessFailed(replica(group).briefStatus());
         boolean stopped = now.containsConditions(Condition.FAILED) || now.containsConditions(Condition.CLOSED);
         int leader = stopped || now.containsConditions(Condition.NO_QUORUM)
                 ? 0
@@ -206,8 +206,11 @@ public final class ReplicaHost implements AutoCloseable {
 
     /** The status of {@code group} on this node, without the state hash. */
     public StatusReply metrics(int group) {
-        StatusReply now = replica(group).metrics();
-        // A replica that has stopped keeps its last status.
+        return unlessFailed(replica(group).metrics());
+    }
+
+    /** A replica that has stopped keeps its last status. */
+    private StatusReply unlessFailed(StatusReply now) {
         return failed.get() ? now.toBuilder().setLeader(0).setRole("failed").build() : now;
     }
 

@@ -273,6 +273,12 @@ public final class GroupHost {
         return current.status();
     }
 
+    /** Only the role, the indexes and the conditions are sure to be set. */
+    public StatusReply briefStatus() {
+        Replica replica = current.get();
+        return replica == null ? metrics() : replica.briefStatus();
+    }
+
     /** The leader with which the group can commit, 0 for none. */
     public int servingLeader() {
         Replica replica = current.get();

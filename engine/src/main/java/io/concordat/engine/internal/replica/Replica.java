@@ -253,6 +253,11 @@ public final class Replica extends ReplicaLoop {
         return reporter.metrics();
     }
 
+    /** See {@link StatusReporter#brief()}. */
+    public StatusReply briefStatus() {
+        return reporter.brief();
+    }
+
     @Override
     public void stepLater(Event event) {
         if (event instanceof Event.SnapshotReady) {

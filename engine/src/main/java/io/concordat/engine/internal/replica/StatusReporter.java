@@ -121,15 +121,15 @@ final class StatusReporter {
         return metrics(status.get()).build();
     }
 
-    private StatusReply.Builder metrics(Protocol.Status status) {
-        LogWriter writer = context.writer();
-        GroupCounters counters = context.parts().counters;
+    /** The role, the indexes and the conditions. It reads no counter, so it is cheap enough to poll. Any thread. */
+    StatusReply brief() {
+        return brief(status.get()).build();
+    }
+
+    private StatusReply.Builder brief(Protocol.Status status) {
         // The status of the protocol is as old as the last tick.
         long applied = applier.applied();
         return StatusReply.newBuilder()
-                .setNode(context.self())
-                .setGroup(context.group().name())
-                .setProtocol(context.setup().protocol().name())
                 .setRole(status.role().name().toLowerCase(Locale.ROOT))
                 .setTerm(status.term())
                 .setEpoch(status.epoch())
@@ -137,9 +137,19 @@ final class StatusReporter {
                 .setRecovery(status.recovery())
                 .setCommitIndex(Math.max(status.commitIndex(), applied))
                 .setLastIndex(status.lastIndex())
+                .setAppliedIndex(applied)
+                .putAllConditions(context.conditions().all());
+    }
+
+    private StatusReply.Builder metrics(Protocol.Status status) {
+        LogWriter writer = context.writer();
+        GroupCounters counters = context.parts().counters;
+        return brief(status)
+                .setNode(context.self())
+                .setGroup(context.group().name())
+                .setProtocol(context.setup().protocol().name())
                 .setSnapshotIndex(snapshots.snapshotIndex())
                 .setFirstIndex(snapshots.firstIndex())
-                .setAppliedIndex(applied)
                 .setCpuSeconds(context.setup().facts().cpuSeconds())
                 .setTls(context.setup().facts().tls())
                 .setSigned(context.setup().signing())
@@ -158,7 +168,6 @@ final class StatusReporter {
                 .setRequestNanos(counters.requestNanos.sum())
                 .setApplyNanos(counters.applyNanos.sum())
                 .setByzantineReports(context.counters().byzantineReports.sum())
-                .putAllConditions(context.conditions().all())
                 .setDifferedAt(context.parts().standing.differsAt())
                 .setReadyKnown(true)
                 .setRelease(Release.NUMBER)
