@@ -245,7 +245,9 @@ final class Leader implements RoleState {
 
     @Override
     public boolean quiescent() {
-        return true; // a follower that lags or has no space reports another state
+        // A follower that lags reports another state. One that fetches a snapshot would campaign, and so drop it.
+        return followers.values().stream()
+                .noneMatch(progress -> progress.offered() != null && progress.isConnected() && inContact(progress, 1));
     }
 
     @Override

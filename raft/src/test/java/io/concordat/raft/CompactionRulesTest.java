@@ -62,6 +62,19 @@ class CompactionRulesTest {
     }
 
     @Test
+    void aLeaderStaysAwakeWhileAFollowerFetchesASnapshot() {
+        TestCluster c = leftBehind(23);
+        c.run(120);
+        assertThat(c.at(1).protocol().quiescentState()).isNotEmpty();
+        c.at(3).autoFetch = false;
+
+        c.heal();
+        c.run(30);
+
+        assertThat(c.at(1).protocol().quiescentState()).isEmpty();
+    }
+
+    @Test
     void R67_theLogStaysForAFollowerThatIsFetching() {
         TestCluster c = leftBehind(23);
         c.settings = Settings.NONE;

@@ -6,6 +6,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientSession;
+import io.concordat.engine.ReplicaHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,26 @@ class ElectionTurnsTest {
         assertThat(cluster.groupsAwake()).as("only main").isOne();
         cluster.pass(200);
         assertThat(cluster.groupsAwake()).isGreaterThan(MANY / 8);
+    }
+
+    @Test
+    void aRequestReplacesASilentLeaderWhileTheOtherGroupsSleepOn() {
+        CrowdedCluster cluster = new CrowdedCluster("raft", MANY, Map.of("raft.election-timeout", "200ms"));
+        cluster.millisUntilReady();
+        cluster.pass(8_000);
+        ReplicaHost observer = cluster.member(1).host;
+        List<Integer> led = IntStream.range(1, MANY)
+                .filter(group -> observer.status(group).leader() == 3)
+                .boxed()
+                .toList();
+        cluster.silence(3);
+        cluster.pass(400);
+
+        CompletableFuture<Outcome> unused = cluster.submit(led.get(0), "");
+        cluster.pass(250);
+
+        assertThat(observer.status(led.get(0)).leader()).isNotEqualTo(3);
+        assertThat(observer.status(led.get(1)).leader()).isEqualTo(3);
     }
 
     @Test

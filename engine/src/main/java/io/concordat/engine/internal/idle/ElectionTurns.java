@@ -17,6 +17,9 @@ final class ElectionTurns {
 
     private final Map<Runnable, Integer> holders = new HashMap<>();
     private final Map<Runnable, Integer> waiting = new LinkedHashMap<>();
+    /** They get the turns that nobody in {@link #waiting} needs. */
+    private final Map<Runnable, Integer> behind = new LinkedHashMap<>();
+
     private int used;
 
     ElectionTurns(int atOnce) {
@@ -26,10 +29,21 @@ final class ElectionTurns {
 
     /** Whether the replica has a turn. If not, {@code replica} runs when it gets one, and must not block. */
     synchronized boolean take(Runnable replica, int weight) {
+        behind.remove(replica);
+        return takeOrWait(replica, weight, waiting);
+    }
+
+    /** As {@link #take}, but the replica waits behind all that call that method, also later. */
+    synchronized boolean takeSpare(Runnable replica, int weight) {
+        waiting.remove(replica);
+        return takeOrWait(replica, weight, behind);
+    }
+
+    private boolean takeOrWait(Runnable replica, int weight, Map<Runnable, Integer> queue) {
         if (used < atOnce) {
             grant(replica, weight);
         } else if (!holders.containsKey(replica)) {
-            waiting.put(replica, weight);
+            queue.put(replica, weight);
         }
         return holders.containsKey(replica);
     }
@@ -43,19 +57,25 @@ final class ElectionTurns {
     }
 
     private void grant(Runnable replica, int weight) {
-        waiting.remove(replica);
+        leaveQueue(replica);
         if (holders.putIfAbsent(replica, weight) == null) {
             used += weight;
         }
     }
 
+    private void leaveQueue(Runnable replica) {
+        waiting.remove(replica);
+        behind.remove(replica);
+    }
+
     /** Ends its turn or its wait. */
     synchronized void release(Runnable replica) {
-        waiting.remove(replica);
+        leaveQueue(replica);
         Integer weight = holders.remove(replica);
         used -= weight == null ? 0 : weight;
-        while (used < atOnce && !waiting.isEmpty()) {
-            Map.Entry<Runnable, Integer> first = waiting.entrySet().iterator().next();
+        while (used < atOnce && !(waiting.isEmpty() && behind.isEmpty())) {
+            Map.Entry<Runnable, Integer> first =
+                    (waiting.isEmpty() ? behind : waiting).entrySet().iterator().next();
             Runnable next = first.getKey();
             grant(next, first.getValue());
             next.run();

@@ -3,7 +3,6 @@ package io.concordat.engine.internal.idle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.EpochSettings;
-import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.ReplicaContext;
@@ -18,14 +17,16 @@ import org.jspecify.annotations.Nullable;
  * report the same state in their {@link SharedHeartbeats}. Confined to the loop.
  */
 public final class Quiescence {
+    /** Replicas of earlier releases expect the heartbeats of their own group for as long as they differ. */
+    private static final int QUORUM_REVISION = 4;
+
     private final ReplicaContext context;
     private final Protocol protocol;
     private final BooleanSupplier unoccupied;
     private final Runnable wake;
     private final SharedHeartbeats heartbeats;
 
-    /** Release 0.2 ignores shared heartbeats, so each of its replicas needs those of its own group. */
-    private final boolean admitsOldestRelease;
+    private final boolean needsAll;
 
     private List<Long> state = List.of();
     private @Nullable QuiescentGroup announced;
@@ -48,8 +49,7 @@ public final class Quiescence {
         this.unoccupied = unoccupied;
         this.wake = wake;
         this.heartbeats = heartbeats;
-        this.admitsOldestRelease =
-                EpochSettings.decode(context.setup().settings()).revision() == Revisions.OLDEST;
+        this.needsAll = EpochSettings.decode(context.setup().settings()).revision() < QUORUM_REVISION;
     }
 
     /** Before a step: gives the protocol the shared heartbeats that it has missed. Returns whether it has slept. */
@@ -126,7 +126,7 @@ public final class Quiescence {
             }
         }
         boolean quorum = voters - equal <= FaultModel.of(context.everyMember()).tolerated(voters);
-        if (!quorum || (oneDiffers && admitsOldestRelease)) {
+        if (!quorum || (oneDiffers && needsAll)) {
             return Agreement.TOO_FEW;
         }
         return oneDiffers ? Agreement.QUORUM : Agreement.ALL;

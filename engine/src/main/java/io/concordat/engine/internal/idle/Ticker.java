@@ -86,12 +86,26 @@ public final class Ticker {
         busyUntil = now + BUSY_NANOS;
     }
 
-    /** A client has asked for this group, which has no leader. Any thread. */
+    /** A client needs the leader of this group, and this replica is not the leader. Any thread. */
     public void demanded() {
         turn.demanded(parts.node.now());
         if (activity == Activity.QUEUED) {
             parts.loop.execute(this::check);
+        } else if (activity == Activity.ASLEEP) {
+            parts.loop.execute(this::tickOnce);
         }
+    }
+
+    /** The protocol then finds out how long its leader has been silent. */
+    private void tickOnce() {
+        if (activity == Activity.ASLEEP) {
+            wake();
+        }
+    }
+
+    private void wake() {
+        become(Activity.WAKING);
+        reschedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
     }
 
     /** The cluster time of the next timer of the state machine or of a session. It keeps its precision. */
@@ -146,8 +160,7 @@ public final class Ticker {
             become(Activity.ASLEEP);
             reschedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
         } else if (rest == 0 || (!sleeps && activity == Activity.ASLEEP)) {
-            become(Activity.WAKING);
-            reschedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
+            wake();
         }
     }
 

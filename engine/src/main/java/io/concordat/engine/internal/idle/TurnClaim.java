@@ -35,6 +35,14 @@ final class TurnClaim {
         }
     }
 
+    /** See {@link ElectionTurns#takeSpare}. */
+    void takeSpare(long now, int weight) {
+        if (!held()) {
+            place = turns.takeSpare(granted, weight) ? Place.HOLDING : Place.IN_QUEUE;
+            since = now;
+        }
+    }
+
     /** Returns whether the replica has got a turn ahead of the queue. */
     boolean takeAhead(long now, int weight) {
         boolean taken = turns.takeAhead(granted, weight);

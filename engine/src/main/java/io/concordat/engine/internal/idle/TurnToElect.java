@@ -41,7 +41,7 @@ final class TurnToElect implements TurnPolicy {
             length = seeks ? Math.min(2 * length, LONGEST_NANOS) : FIRST_NANOS;
             claim.release();
         }
-        if (needsTurn) {
+        if (seeks) {
             claim.take(now, WEIGHT);
         }
         return !seeks || claim.held() || now < demandedUntil;
@@ -51,7 +51,7 @@ final class TurnToElect implements TurnPolicy {
     public boolean sleeps(long now, Protocol.Status status, Agreement agreement) {
         awaitsVoter = agreement == Agreement.QUORUM && status.role() == Protocol.Role.LEADER;
         if (awaitsVoter) {
-            claim.take(now, WEIGHT);
+            claim.takeSpare(now, WEIGHT);
         } else if (agreement != Agreement.TOO_FEW) {
             claim.release();
         }

@@ -67,7 +67,7 @@ public final class Admission {
         /** From an administrator. */
         void admin(ClientConnection from, long id, AdminRequest request);
 
-        /** A client has sent something while the group has no leader. */
+        /** A client has sent something while the group has no leader, or something that only the leader serves. */
         void missed();
 
         void closed(ClientConnection connection);
@@ -190,11 +190,16 @@ public final class Admission {
                 : clock.monotonicNanos() + Integer.toUnsignedLong(timeoutMillis) * 1_000_000;
     }
 
+    private ClientFrames.Refusal notLeader(Effect.RoleChanged now) {
+        owner.missed();
+        return new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", now.leader(), true);
+    }
+
     /** Checks that need the header alone; null when it passes. */
     private ClientFrames.@Nullable Refusal unacceptable(ClientConnection client, Bundle bundle) {
         Effect.RoleChanged now = owner.role();
         if (!context.votes() || (!now.role().leads() && !context.everyMember())) {
-            return new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", now.leader(), true);
+            return notLeader(now);
         }
         if (!bundle.cluster().equals(context.groupContext().cluster()) || bundle.group() != context.groupId()) {
             return new ClientFrames.Refusal(ErrorCode.WRONG_CLUSTER, "signed for another cluster or group");
@@ -257,7 +262,7 @@ public final class Admission {
         ClientWire.Query header = Protobuf.decode(ClientWire.Query.parser(), frame.header());
         Effect.RoleChanged now = owner.role();
         if (!answers(header, now)) {
-            refuse(client, header, new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", now.leader(), true));
+            refuse(client, header, notLeader(now));
             return;
         }
         if (keys.isToken(client.clientKey())) {

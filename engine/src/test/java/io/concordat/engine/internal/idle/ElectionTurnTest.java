@@ -100,17 +100,19 @@ class ElectionTurnTest {
     }
 
     @Test
-    void aLeaderSleepsUntilItHasATurnForAVoterThatDiffersAndKeepsItsPlaceMeanwhile() {
+    void aLeaderSleepsUntilItHasATurnForAVoterThatDiffersAndWaitsBehindElections() {
         assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.QUORUM))
                 .isTrue();
         assertThat(ticks(FIRST_WAITING, 1, 1)).isTrue();
         replicas.get(0).release();
-        assertThat(granted).containsExactly(FIRST_WAITING);
+        replicas.get(1).release();
+        assertThat(granted).as("elections come first").containsExactly(FIRST_WAITING + 1, FIRST_WAITING);
 
         assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.QUORUM))
                 .isFalse();
+        assertThat(ticks(FIRST_WAITING + 2, 1, 0)).isFalse();
         assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.ALL)).isTrue();
-        assertThat(granted).containsExactly(FIRST_WAITING, FIRST_WAITING + 1);
+        assertThat(granted).endsWith(FIRST_WAITING + 2);
     }
 
     @Test
