@@ -44,7 +44,7 @@ public interface EpochHost {
 
     Abilities abilities();
 
-    /** The room for groups that have a turn at the same time. A Raft group counts three times, and a PBFT group twice. */
+    /** The room for groups that have a turn at once. A Raft group counts three times, and a PBFT group twice. */
     default int electionTurns() {
         return ELECTION_TURNS;
     }

@@ -51,7 +51,7 @@ final class ElectionTurn {
     }
 
     /** See {@link TurnPolicy#sleeps}. */
-    boolean sleeps(long now, Protocol.Status status, Agreement agreement) {
+    boolean sleeps(long now, Protocol.Status status, AgreeingVoters agreement) {
         return policy(status).sleeps(now, status, agreement);
     }
 

@@ -94,9 +94,9 @@ public final class Quiescence {
     }
 
     /** It may change with each event. */
-    Agreement agreement() {
+    AgreeingVoters agreement() {
         Set<Integer> agreeing = announced == null ? null : heartbeats.agreeing(announced);
-        return agreeing != null && present().equals(state) ? agreementOf(agreeing) : Agreement.TOO_FEW;
+        return agreeing != null && present().equals(state) ? agreementOf(agreeing) : AgreeingVoters.TOO_FEW;
     }
 
     /** The replica skips its ticks from now on. */
@@ -109,7 +109,7 @@ public final class Quiescence {
         return free ? protocol.quiescentState() : List.of();
     }
 
-    private Agreement agreementOf(Set<Integer> agreeing) {
+    private AgreeingVoters agreementOf(Set<Integer> agreeing) {
         int leader = protocol.status().leader();
         int voters = 0;
         int equal = 0;
@@ -120,16 +120,16 @@ public final class Quiescence {
             if (node == context.self() || agreeing.contains(node)) {
                 equal++;
             } else if (node == leader) {
-                return Agreement.TOO_FEW;
+                return AgreeingVoters.TOO_FEW;
             } else {
                 oneDiffers |= context.incarnations().connection(node) != null;
             }
         }
         boolean quorum = voters - equal <= FaultModel.of(context.everyMember()).tolerated(voters);
         if (!quorum || (oneDiffers && needsAll)) {
-            return Agreement.TOO_FEW;
+            return AgreeingVoters.TOO_FEW;
         }
-        return oneDiffers ? Agreement.QUORUM : Agreement.ALL;
+        return oneDiffers ? AgreeingVoters.QUORUM : AgreeingVoters.ALL;
     }
 
     private long hash() {

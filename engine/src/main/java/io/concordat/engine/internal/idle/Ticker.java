@@ -151,7 +151,7 @@ public final class Ticker {
             return;
         }
         long rest = rest();
-        Agreement agreement = rest > 0 ? quiescence.agreement() : Agreement.TOO_FEW;
+        AgreeingVoters agreement = rest > 0 ? quiescence.agreement() : AgreeingVoters.TOO_FEW;
         boolean sleeps = parts.sleeps() && turn.sleeps(parts.node.now(), protocol.status(), agreement);
         if (sleeps) {
             quiescence.asleep();

@@ -9,7 +9,7 @@ interface TurnPolicy {
     boolean permits(long now, Protocol.Status status, boolean idle);
 
     /** Whether a replica that has been idle sleeps now. If it does, it holds no turn. Asked after each event. */
-    boolean sleeps(long now, Protocol.Status status, Agreement agreement);
+    boolean sleeps(long now, Protocol.Status status, AgreeingVoters agreement);
 
     /** A message of a peer has arrived while the replica is in the queue. */
     default void peerIsAwake(long now) {}

@@ -48,14 +48,14 @@ final class TurnToElect implements TurnPolicy {
     }
 
     @Override
-    public boolean sleeps(long now, Protocol.Status status, Agreement agreement) {
-        awaitsVoter = agreement == Agreement.QUORUM && status.role() == Protocol.Role.LEADER;
+    public boolean sleeps(long now, Protocol.Status status, AgreeingVoters agreement) {
+        awaitsVoter = agreement == AgreeingVoters.QUORUM && status.role() == Protocol.Role.LEADER;
         if (awaitsVoter) {
             claim.takeSpare(now, WEIGHT);
-        } else if (agreement != Agreement.TOO_FEW) {
+        } else if (agreement != AgreeingVoters.TOO_FEW) {
             claim.release();
         }
-        return agreement != Agreement.TOO_FEW && !claim.held();
+        return agreement != AgreeingVoters.TOO_FEW && !claim.held();
     }
 
     @Override

@@ -44,8 +44,8 @@ final class TurnToIdle implements TurnPolicy {
     }
 
     @Override
-    public boolean sleeps(long now, Protocol.Status status, Agreement agreement) {
-        if (agreement != Agreement.ALL) {
+    public boolean sleeps(long now, Protocol.Status status, AgreeingVoters agreement) {
+        if (agreement != AgreeingVoters.ALL) {
             return false;
         }
         sleepless = false;

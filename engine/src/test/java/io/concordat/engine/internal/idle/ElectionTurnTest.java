@@ -36,7 +36,7 @@ class ElectionTurnTest {
         return replicas.get(replica).permits(seconds * SECOND, status, idle);
     }
 
-    private boolean sleeps(int replica, Protocol.Role role, Agreement agreement) {
+    private boolean sleeps(int replica, Protocol.Role role, AgreeingVoters agreement) {
         Protocol.Status status = new Protocol.Status(role, 1, 1, 0, 1, Hash.ZERO, 1, "", false);
         return replicas.get(replica).sleeps(0, status, agreement);
     }
@@ -62,8 +62,8 @@ class ElectionTurnTest {
         assertThat(backupTicks(0, 60, true)).isTrue();
         assertThat(granted).containsExactly(FIRST_WAITING);
         assertThat(backupTicks(0, 200, true)).isTrue();
-        assertThat(sleeps(0, Protocol.Role.BACKUP, Agreement.QUORUM)).isFalse();
-        assertThat(sleeps(0, Protocol.Role.BACKUP, Agreement.ALL)).isTrue();
+        assertThat(sleeps(0, Protocol.Role.BACKUP, AgreeingVoters.QUORUM)).isFalse();
+        assertThat(sleeps(0, Protocol.Role.BACKUP, AgreeingVoters.ALL)).isTrue();
         assertThat(backupTicks(0, 201, true)).isFalse();
     }
 
@@ -93,7 +93,7 @@ class ElectionTurnTest {
     void aTurnPassesOnWhenItsReplicaSleeps() {
         assertThat(ticks(0, 20, 2)).isTrue();
         assertThat(granted).isEmpty();
-        assertThat(sleeps(0, Protocol.Role.FOLLOWER, Agreement.QUORUM)).isTrue();
+        assertThat(sleeps(0, Protocol.Role.FOLLOWER, AgreeingVoters.QUORUM)).isTrue();
         assertThat(granted).containsExactly(FIRST_WAITING);
         assertThat(ticks(FIRST_WAITING, 21, 0)).isTrue();
         assertThat(ticks(FIRST_WAITING + 1, 21, 0)).isFalse();
@@ -101,17 +101,18 @@ class ElectionTurnTest {
 
     @Test
     void aLeaderSleepsUntilItHasATurnForAVoterThatDiffersAndWaitsBehindElections() {
-        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.QUORUM))
+        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, AgreeingVoters.QUORUM))
                 .isTrue();
         assertThat(ticks(FIRST_WAITING, 1, 1)).isTrue();
         replicas.get(0).release();
         replicas.get(1).release();
         assertThat(granted).as("elections come first").containsExactly(FIRST_WAITING + 1, FIRST_WAITING);
 
-        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.QUORUM))
+        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, AgreeingVoters.QUORUM))
                 .isFalse();
         assertThat(ticks(FIRST_WAITING + 2, 1, 0)).isFalse();
-        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, Agreement.ALL)).isTrue();
+        assertThat(sleeps(FIRST_WAITING, Protocol.Role.LEADER, AgreeingVoters.ALL))
+                .isTrue();
         assertThat(granted).endsWith(FIRST_WAITING + 2);
     }
 

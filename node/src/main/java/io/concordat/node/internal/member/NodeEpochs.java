@@ -190,7 +190,8 @@ public abstract class NodeEpochs implements EpochHost, AutoCloseable {
     }
 
     /**
-     * A Raft group spends much of its turn waiting for heartbeats. With slower timers, more groups fit into the same CPU time.
+     * A Raft group spends much of its turn waiting for heartbeats. With slower timers, more groups fit into the
+     * same CPU time.
      */
     @Override
     public final int electionTurns() {
