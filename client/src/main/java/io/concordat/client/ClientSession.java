@@ -455,8 +455,7 @@ public final class ClientSession {
         }
         for (SentBundle sent : inFlight) {
             if (sent.connection() == from && sent.first() == results.first()) {
-                inFlight.remove(sent);
-                goBack = true;
+                giveUp(sent);
                 ErrorCode code = results.failure().error();
                 // Under PBFT every member accepts bundles, so one bundle may be in the log twice. An answer from the
                 // second log entry says nothing about the first.
@@ -465,7 +464,7 @@ public final class ClientSession {
                         || (once && results.failure().isFinal())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
                 }
-                if (results.failure().isBusy()) {
+                if (code == ErrorCode.BUSY) {
                     window.signAnew(sent.first());
                 }
                 failed(from, results.failure(), code);
@@ -565,8 +564,20 @@ public final class ClientSession {
         }
     }
 
+    /** The results of {@code sent} are no longer awaited, so its commands are sent again. */
+    private void giveUp(SentBundle sent) {
+        inFlight.remove(sent);
+        goBack = true;
+        if (!sent.begun()) {
+            window.repeatUnchanged(sent.bundle());
+        }
+    }
+
     void connectionLost(GroupConnection connection) {
-        goBack |= inFlight.removeIf(sent -> sent.connection() == connection);
+        inFlight.stream()
+                .filter(sent -> sent.connection() == connection)
+                .toList()
+                .forEach(this::giveUp);
         overdue.removeIf(sent -> sent.connection() == connection);
         // A member that has restarted holds no bundle.
         inFlight.replaceAll(sent -> sent.awaitedAtMost(context.setup.timeouts().attempt()));
@@ -607,13 +618,11 @@ public final class ClientSession {
         long now = context.now();
         for (SentBundle sent : List.copyOf(inFlight)) {
             if (sent.giveUpAt() <= now) {
-                inFlight.remove(sent);
+                giveUp(sent);
                 overdue.add(sent);
-                goBack = true;
                 if (sent.begun()) {
                     continue;
                 }
-                window.timedOut(sent.bundle());
                 router.finder.unreachable(sent.connection().node(), now);
                 backoff.unanswered();
             }

@@ -32,7 +32,7 @@ final class CommandWindow {
     private Limits limits;
     private final AtomicLong held;
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
-    /** Bundles that have timed out, by their first number. */
+    /** Bundles to repeat unchanged, by their first number. */
     private final NavigableMap<Long, Bundle> unanswered = new TreeMap<>();
 
     private @Nullable PendingCommand[] ring = new PendingCommand[64];
@@ -154,10 +154,10 @@ final class CommandWindow {
     }
 
     /**
-     * The answer to {@code bundle} is overdue, so it will be repeated unchanged. A slow member probably still holds it
-     * and recognizes the copy. It would order a bundle with more commands or newer acknowledgements as well.
+     * No result of {@code bundle} has arrived, but a member may still hold it and would recognize a copy. It would order
+     * a bundle with more commands or newer acknowledgements as well.
      */
-    void timedOut(Bundle bundle) {
+    void repeatUnchanged(Bundle bundle) {
         if (bundle.firstNumber() >= base) {
             unanswered.put(bundle.firstNumber(), bundle);
         }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +54,8 @@ class OutcomeTest {
         nodes.crash(nodes.next().node());
         CompletableFuture<Outcome> b = submit(session, "b");
         world.runtime.run(Duration.ofMillis(50));
-        assertThat(nodes.arrived.get(0).commands()).containsExactly("a", "b");
+        assertThat(nodes.arrived).extracting(FakeNodes.Arrived::commands).containsExactly(List.of("a"), List.of("b"));
+        nodes.execute(nodes.next());
         nodes.execute(nodes.next());
         world.settle();
         assertThat(b).isCompletedWithValue(reply("b!"));

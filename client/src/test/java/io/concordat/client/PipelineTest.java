@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -159,8 +160,11 @@ class PipelineTest {
         FakeNodes.Arrived again = nodes.next();
         assertThat(again.node()).isNotEqualTo(first.node());
         assertThat(again.bundle().firstNumber()).isEqualTo(1);
-        assertThat(again.commands()).containsExactly("a", "b", "c");
+        assertThat(again.commands()).containsExactly("a");
         nodes.execute(again);
+        world.settle();
+        assertThat(nodes.arrived).extracting(FakeNodes.Arrived::commands).containsExactly(List.of("b"), List.of("c"));
+        nodes.execute(nodes.next());
         world.settle();
         assertThat(List.of(a.join(), b.join())).containsExactly(reply("a!"), reply("b!"));
     }
@@ -277,6 +281,32 @@ class PipelineTest {
         nodes.execute(fresh);
         world.settle();
         assertThat(List.of(a, b, c)).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void aBundleIsRepeatedUnchangedAfterALostConnection() {
+        repeatsUnchangedAfter(first -> first.wire().cut());
+    }
+
+    @Test
+    void aBundleIsRepeatedUnchangedAfterARefusalThatLeavesItsFateOpen() {
+        repeatsUnchangedAfter(first -> nodes.refuse(first, "NO_SPACE", 0, false));
+    }
+
+    private void repeatsUnchangedAfter(Consumer<FakeNodes.Arrived> mishap) {
+        ClientSession session = world.openSession();
+        submit(session, "a");
+        world.settle();
+        FakeNodes.Arrived first = nodes.next();
+        mishap.accept(first);
+        world.runtime.run(Duration.ofNanos(FakeNodes.LATENCY));
+        submit(session, "b");
+        world.runtime.run(Duration.ofMillis(1_500));
+
+        List<FakeNodes.Arrived> again =
+                nodes.arrived.stream().filter(each -> each.bundle().count() > 0).toList();
+        assertThat(again).extracting(FakeNodes.Arrived::commands).containsExactly(List.of("a"), List.of("b"));
+        assertThat(again.get(0).bundle().encoded()).isEqualTo(first.bundle().encoded());
     }
 
     @Test
