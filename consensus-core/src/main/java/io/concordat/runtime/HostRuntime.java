@@ -10,6 +10,11 @@ import java.util.concurrent.Executor;
 public interface HostRuntime extends AutoCloseable {
     Clock clock();
 
+    /** Measures work within a task. It differs from {@link #clock} only if that stands still while a task runs. */
+    default Clock workClock() {
+        return clock();
+    }
+
     RandomSource random();
 
     /** Creates a loop; {@code name} is used in thread names and traces. */

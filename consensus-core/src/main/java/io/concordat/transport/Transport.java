@@ -32,6 +32,14 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Runs {@code task} when the I/O threads have got round to it, as they would to a frame that arrives now. It need
+     * not run once the transport is closed.
+     */
+    default void afterReading(Runnable task) {
+        task.run();
+    }
+
+    /**
      * Whether the handshake of the present connection has found that {@code node} has the settings and state machines
      * of this node. A transport that follows epochs compares them only while both nodes are in epoch 0.
      */

@@ -364,6 +364,11 @@ public final class NettyTransport implements Transport {
         }
     }
 
+    @Override
+    public void afterReading(Runnable task) {
+        loops.afterAll(task);
+    }
+
     /** The address bound for nodes; valid after {@link #bind}. */
     public InetSocketAddress peerAddress() {
         return bound(peerPort);

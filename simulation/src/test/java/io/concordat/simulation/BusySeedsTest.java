@@ -3,8 +3,10 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("seeds")
 class BusySeedsTest {
     private static final Simulation RAFT = Simulation.of(new RaftFactory()).time(Duration.ofSeconds(2));
+    private static final Simulation PBFT = Simulation.of(new PbftFactory()).nodes(4);
 
     @Test
     void expensiveCommandsSlowTheClientsDownAndEachSeedStillRepeats() {
@@ -22,6 +25,34 @@ class BusySeedsTest {
         assertThat(slow.violations()).isEmpty();
         assertThat(slow.replied()).isLessThan(calm.run(1).replied());
         assertThat(expensive.run(1).traceHash()).isEqualTo(slow.traceHash());
+    }
+
+    /** Seed 50 is mild and has eight groups. */
+    @Test
+    void groupsThatShareSlowMachinesKeepTheirLeaders() {
+        RAFT.faults("shared-cpu")
+                .time(Duration.ofSeconds(6))
+                .seeds(50, 50)
+                .run()
+                .orThrow();
+    }
+
+    /** Seed 8 is mild, and slows the primary down. */
+    @Test
+    void aSlowPrimaryKeepsItsViewUnderAFloodOfRequests() {
+        PBFT.faults("slow-cpu").time(Duration.ofSeconds(6)).seeds(8, 8).run().orThrow();
+    }
+
+    @Tag("nightly")
+    @Test
+    void bothProtocolsMakeProgressUnderLoadAndAllFaults() {
+        for (Simulation each : List.of(RAFT, PBFT)) {
+            each.faults("all,cpu")
+                    .time(Duration.ofSeconds(15))
+                    .seeds(1, 100)
+                    .run()
+                    .orThrow();
+        }
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class SharedByGroups {
 
     public SharedByGroups(HostRuntime runtime) {
         this.runtime = runtime;
-        this.inlineTime = new InlineTime(runtime.clock());
+        this.inlineTime = new InlineTime(runtime.workClock());
     }
 
     synchronized Loop protocolLoop(int group, String name) {

@@ -16,7 +16,7 @@ package io.concordat.engine.internal.idle;
 public enum Activity {
     /** The next tick comes within 10 ms, and decides what follows. Every replica begins here. */
     WAKING,
-    /** Ticks come at the shortest interval of the protocol. */
+    /** Ticks come every 10 ms, or as seldom as the {@link ReadingDelay} demands. */
     BUSY,
     /** About one tick per heartbeat. */
     RESTING,

@@ -15,11 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
-    /** A busy PBFT replica gets one {@link #TICK_NANOS} between its ticks for so many busy groups of the node. */
-    private static final int GROUPS_PER_TICK = 4;
-
-    /** Its clock counts ticks, and runs no slower than this anyway. */
-    private static final int MOST_TICKS_JOINED = 16;
+    /** However long frames wait, heartbeats must still leave. PBFT's own clock runs no slower than this anyway. */
+    private static final long LONGEST_TICK_NANOS = 16 * TICK_NANOS;
 
     /** Deferred writes and the retries of clients need ticks for a while after the last request. */
     private static final long BUSY_NANOS = 200_000_000;
@@ -201,10 +198,8 @@ public final class Ticker {
         }
         long rest = rest();
         become(rest == 0 ? Activity.BUSY : Activity.RESTING);
-        int busyGroups = groups.busyGroups.get();
-
         owner.tick(due);
-        schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
+        schedule(rest == 0 ? busyTickNanos() : parts.untilNext(rest));
     }
 
     private void become(Activity other) {
@@ -213,18 +208,11 @@ public final class Ticker {
             throw new Invariant.Violation("a replica that is " + before + " cannot become " + other);
         }
         activity = other;
-        if ((before == Activity.BUSY) != (other == Activity.BUSY)) {
-            groups.busyGroups.addAndGet(other == Activity.BUSY ? 1 : -1);
-        }
     }
 
-    private long busyTickNanos(int busyGroups) {
-        long joined = Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS;
-        if (joined <= TICK_NANOS || !parts.sleeps() || turn.rule(protocol.status()) != TurnRule.TO_IDLE) {
-            return TICK_NANOS;
-        }
-        long untilDeadline = untilDeadline();
-        return untilDeadline > 0 && untilDeadline < joined ? TICK_NANOS : parts.untilNext(joined);
+    /** A node that reads late ticks seldom. Its protocols are then patient, and it spends less on ticks and beats. */
+    private long busyTickNanos() {
+        return Math.max(TICK_NANOS, Math.min(LONGEST_TICK_NANOS, groups.readingDelay.nanos()));
     }
 
     /** A timer of the state machine or of a session is work, so it ends the wait of an idle replica. */

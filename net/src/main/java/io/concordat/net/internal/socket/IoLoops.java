@@ -20,8 +20,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The threads of a transport, and the options of its sockets. */
@@ -39,6 +41,7 @@ public final class IoLoops implements AutoCloseable {
     private final List<ExecutorService> workers = new CopyOnWriteArrayList<>();
     private final SocketKind sockets;
     private final EventLoopGroup group;
+    private final int count;
     private final HostNames names;
 
     public IoLoops(String name, int count) {
@@ -48,6 +51,7 @@ public final class IoLoops implements AutoCloseable {
     public IoLoops(String name, int count, SocketKind sockets, HostNames.Lookup lookup) {
         Libraries.check();
         this.sockets = sockets;
+        this.count = count;
         group = sockets.groups().apply(count, factory(name));
         names = new HostNames(lookup, group);
     }
@@ -112,6 +116,20 @@ public final class IoLoops implements AutoCloseable {
     /** Until {@link #close}. */
     public void every(long millis, Runnable task) {
         group.next().scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs {@code task} on the last of the threads to get round to it; not after {@link #close}. */
+    public void afterAll(Runnable task) {
+        AtomicInteger left = new AtomicInteger(count);
+        try {
+            group.forEach(loop -> loop.execute(() -> {
+                if (left.decrementAndGet() == 0) {
+                    task.run();
+                }
+            }));
+        } catch (RejectedExecutionException e) {
+            // The threads have ended.
+        }
     }
 
     public EventLoop next() {

@@ -52,6 +52,11 @@ final class TamperingTransport implements Transport {
     }
 
     @Override
+    public void afterReading(Runnable task) {
+        correct.afterReading(task);
+    }
+
+    @Override
     public boolean comparedSettings(int node) {
         return correct.comparedSettings(node);
     }

@@ -21,6 +21,12 @@ public final class BilledProcess implements ProcessCpu {
     /** Of the task that runs now. */
     private @Nullable Bill running;
 
+    /** Whether that task is one of the I/O thread. */
+    private boolean reading;
+
+    /** The earliest time at which the latest task of the I/O thread is paid for. */
+    private long readUntil;
+
     public BilledProcess(VirtualTime time, Incarnation incarnation, MachineCpu machine) {
         this.time = time;
         this.incarnation = incarnation;
@@ -44,6 +50,12 @@ public final class BilledProcess implements ProcessCpu {
     }
 
     @Override
+    public void afterReading(Runnable task) {
+        whenPaid(
+                () -> time.after(0, incarnation, Activity.CPU, () -> newSocket().execute(task)));
+    }
+
+    @Override
     public Executor newOutbox() {
         OrderedEffects outbox = new OrderedEffects();
         return effect -> outbox.add(running, effect);
@@ -62,7 +74,15 @@ public final class BilledProcess implements ProcessCpu {
     public void charge(Work work, long amount) {
         if (running != null) {
             running.add(amount * machine.costs().of(work));
+            if (reading) {
+                readUntil = time.now() + machine.slowed(running.nanos());
+            }
         }
+    }
+
+    @Override
+    public long unpaidReadingNanos() {
+        return Math.max(0, readUntil - time.now());
     }
 
     /** Threads that serve their queues in turn, one task of each. */
@@ -103,6 +123,7 @@ public final class BilledProcess implements ProcessCpu {
             Bill bill = new Bill();
             bill.add(machine.costs().ofTask());
             running = bill;
+            reading = this == io;
             try {
                 task.run();
             } finally {

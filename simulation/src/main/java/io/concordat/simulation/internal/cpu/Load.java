@@ -17,4 +17,12 @@ public record Load(int groups, double largeShare, boolean mild) {
 
     /** Each has one session, in one group. No seed has more groups. */
     public static final int CLIENTS = 8;
+
+    /**
+     * How much slower than the others one machine may become in a mild seed. Each group keeps a sixteenth of a core.
+     * With less, a primary pauses for longer than a Byzantine one is allowed to, and so must lose its view.
+     */
+    public int mildSlowdown(int cores) {
+        return Math.min(MILD_SLOWDOWN, 2 * MILD_SLOWDOWN * cores / groups);
+    }
 }

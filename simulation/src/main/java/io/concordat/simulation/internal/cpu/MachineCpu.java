@@ -60,10 +60,15 @@ public final class MachineCpu {
         untilWarm = 0;
     }
 
+    /** How long a core now needs for work that takes {@code nanos} without faults. */
+    long slowed(long nanos) {
+        long slowed = nanos * slowdown;
+        return slowed + (long) (slowed * (COLD_FACTOR - 1.0) * untilWarm / WARM_UP_NANOS);
+    }
+
     /** Runs {@code done} after work that takes {@code nanos} of a core without faults. */
     void spend(long nanos, Runnable done) {
-        long slowed = nanos * slowdown;
-        long taken = slowed + (long) (slowed * (COLD_FACTOR - 1.0) * untilWarm / WARM_UP_NANOS);
+        long taken = slowed(nanos);
         untilWarm = Math.max(0, untilWarm - taken);
         (shared == null ? own : shared).spend(taken, done);
     }

@@ -59,7 +59,9 @@ final class CpuFaults {
     private void slowDown(SimulatedNode node) {
         node.cpu().filter(cpu -> cpu.slowdown() == 1 && !(mild && sharing)).ifPresent(cpu -> {
             context.count(CpuFault.SLOW_CPU.word(), node);
-            cpu.slowDown((int) random.between(2, mild ? Load.MILD_SLOWDOWN : WORST_SLOWDOWN));
+            Load load = cluster.plan.load;
+            int worst = load != null && mild ? load.mildSlowdown(cpu.cores()) : WORST_SLOWDOWN;
+            cpu.slowDown((int) random.between(2, worst));
             context.later(1_000, 10_000, () -> cpu.slowDown(1));
         });
     }

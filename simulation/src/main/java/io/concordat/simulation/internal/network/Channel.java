@@ -100,7 +100,7 @@ final class Channel {
             arrival = earliest;
         }
         link.arrives(arrival);
-        Runnable read = () -> socket.execute(() -> arrived(frame));
+        Runnable read = () -> arrived(frame);
         time.at(arrival, end.incarnation, end.activity, read);
         if (lossy && random.chance(link.faults().duplicate)) {
             bytesInFlight += bytes;
@@ -109,15 +109,15 @@ final class Channel {
         return true;
     }
 
+    /** As with a real socket, one read takes all frames that have arrived by then. */
     private void arrived(Frame frame) {
         if (closed) {
             return;
         }
-        if (paused || !waiting.isEmpty()) {
-            waiting.add(frame);
-            return;
+        waiting.add(frame);
+        if (!paused && waiting.size() == 1) {
+            socket.execute(this::drain);
         }
-        deliver(frame);
     }
 
     private void deliver(Frame frame) {

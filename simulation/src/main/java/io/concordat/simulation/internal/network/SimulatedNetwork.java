@@ -328,6 +328,11 @@ public final class SimulatedNetwork {
         }
 
         @Override
+        public void afterReading(Runnable task) {
+            incarnation.cpu().afterReading(task);
+        }
+
+        @Override
         public void close() {
             if (open) {
                 open = false;

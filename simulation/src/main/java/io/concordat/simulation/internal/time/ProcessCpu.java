@@ -36,6 +36,11 @@ public interface ProcessCpu {
         return Runnable::run;
     }
 
+    /** Runs {@code task} on the I/O thread, after each socket has had its turn. It may be called within a task. */
+    default void afterReading(Runnable task) {
+        task.run();
+    }
+
     /** Takes effects of tasks. They leave in order, each when its task is paid for. */
     default Executor newOutbox() {
         return Runnable::run;
@@ -48,4 +53,12 @@ public interface ProcessCpu {
 
     /** Adds to the cost of the running task. Outside a task, as while a process starts, work is free. */
     default void charge(Work work, long amount) {}
+
+    /**
+     * How far the I/O thread is ahead of virtual time. A task runs in an instant and is paid for afterwards, but the
+     * engine limits inline work by the time that it has taken so far.
+     */
+    default long unpaidReadingNanos() {
+        return 0;
+    }
 }

@@ -34,6 +34,21 @@ public final class SimulatedRuntime implements HostRuntime {
     }
 
     @Override
+    public Clock workClock() {
+        return new Clock() {
+            @Override
+            public long monotonicNanos() {
+                return clock.monotonicNanos() + incarnation.cpu().unpaidReadingNanos();
+            }
+
+            @Override
+            public long wallMillis() {
+                return clock.wallMillis();
+            }
+        };
+    }
+
+    @Override
     public RandomSource random() {
         return random;
     }

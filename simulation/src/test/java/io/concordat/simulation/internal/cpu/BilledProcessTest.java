@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.cpu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.time.Incarnation;
@@ -83,6 +84,28 @@ class BilledProcessTest {
         cpu.newSocket().execute(task(cpu, "beat", 1));
 
         assertThat(inTheEnd()).containsExactly("a at 1", "b at 2", "beat at 3", "c at 4");
+    }
+
+    @Test
+    void theWorkClockAdvancesWithinATaskOfTheIoThread() {
+        Clock clock = new SimulatedRuntime(time, process, new NodeClock(time, 0), new SeededRandom(1)).workClock();
+        machine.slowDown(2);
+        cpu.newSocket().execute(() -> {
+            cpu.charge(Work.COMMAND, 5);
+            happened.add("has worked until " + clock.monotonicNanos() / MILLI);
+            cpu.whenPaid(() -> happened.add("paid at " + clock.monotonicNanos() / MILLI));
+        });
+
+        assertThat(inTheEnd()).containsExactly("has worked until 10", "paid at 10");
+    }
+
+    @Test
+    void aTaskAfterReadingWaitsForOneTurnOfEachSocket() {
+        cpu.newSocket().execute(task(cpu, "a", 1));
+        cpu.newSocket().execute(task(cpu, "b", 1));
+        cpu.afterReading(() -> note("after"));
+
+        assertThat(inTheEnd()).containsExactly("a at 1", "b at 2", "after at 2");
     }
 
     @Test
