@@ -9,7 +9,10 @@ import java.util.List;
 
 /** An input of a protocol. */
 public sealed interface Event {
-    /** Sent about every 10 ms. A longer gap between two ticks means that the process was paused. */
+    /**
+     * Sent about every 10 ms, or as seldom as {@link Protocol#idleNanos} and {@link Protocol#longestTickNanos} allow. A
+     * longer gap between two ticks means that the process was paused.
+     */
     record Tick() implements Event {
         @Override
         public void accept(Visitor visitor) {

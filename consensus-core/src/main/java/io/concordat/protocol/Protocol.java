@@ -79,6 +79,14 @@ public interface Protocol {
     }
 
     /**
+     * How far apart the engine may set the ticks of a busy replica while its node reads messages late; 0 for the usual
+     * 10 ms. A protocol that counts its timeouts in ticks is then patient for as long as the answers wait.
+     */
+    default long longestTickNanos() {
+        return 0;
+    }
+
+    /**
      * Does nothing.
      *
      * @deprecated the engine no longer calls it. A protocol notices a busy node by its late ticks

@@ -283,6 +283,12 @@ public final class PbftProtocol implements Protocol {
         return busy || catchup.awaited() || reads.anyWaits() || !content() ? 0 : core.config.idleBeatNanos();
     }
 
+    /** With longer gaps, a complaint could expire before the next beat repeats it. */
+    @Override
+    public long longestTickNanos() {
+        return core.config.beatNanos();
+    }
+
     @Override
     public List<MemberProgress> progressOfVoters() {
         return contact.progress();

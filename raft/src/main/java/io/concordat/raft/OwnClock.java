@@ -1,14 +1,14 @@
 package io.concordat.raft;
 
 /**
- * The time by which a replica judges its peers and its disk. A tick waits in the same queue as their answers, so when
+ * The time by which a replica judges its peers and its disk. The engine lets ticks wait as their answers do, so when
  * ticks come late, the answers may have arrived without being read. Therefore no more than a fixed time counts from one
  * tick to the next. A paused, cold or overloaded replica is patient by itself, and every timeout still ends after some
  * ticks.
  *
  * <p>A tick counts for as long as the next one may take if it is on time. A replica that may rest ticks seldom, so
- * that is a quarter of the election timeout. It ticks every 10 ms during an election, as a leader with unfinished work,
- * and shortly before its election timer runs out.
+ * that is a quarter of the election timeout. It asks for a tick every 10 ms during an election, as a leader with
+ * unfinished work, and shortly before its election timer runs out.
  *
  * <p>Timers hold real times, and are postponed by what this clock loses. Leases and heartbeats never use it.
  */

@@ -144,6 +144,12 @@ public final class RaftProtocol implements Protocol {
         return !failed && role.idle() && !role.electing() ? core.config.idleNanos() : 0;
     }
 
+    /** Each tick then sends a heartbeat, and no gap counts as a pause. */
+    @Override
+    public long longestTickNanos() {
+        return core.config.idleNanos();
+    }
+
     /** A lease lasts only while heartbeats of its own group are answered. */
     @Override
     public List<Long> quiescentState() {

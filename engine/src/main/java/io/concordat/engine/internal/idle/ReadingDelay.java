@@ -26,7 +26,10 @@ final class ReadingDelay {
         this.begunAt = clock.monotonicNanos() - INTERVAL_NANOS;
     }
 
-    /** A delay counts while it lasts, and for as long again. Begins the next measurement if that is due. */
+    /**
+     * A delay counts while it lasts, and then until the next measurement ends, but at most for as long again. Begins
+     * that measurement if it is due.
+     */
     synchronized long nanos() {
         long now = clock.monotonicNanos();
         if (!measuring && now - begunAt >= INTERVAL_NANOS) {

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
-    /** However long frames wait, heartbeats must still leave. PBFT's own clock runs no slower than this anyway. */
-    private static final long LONGEST_TICK_NANOS = 16 * TICK_NANOS;
 
     /** Deferred writes and the retries of clients need ticks for a while after the last request. */
     private static final long BUSY_NANOS = 200_000_000;
@@ -212,7 +210,9 @@ public final class Ticker {
 
     /** A node that reads late ticks seldom. Its protocols are then patient, and it spends less on ticks and beats. */
     private long busyTickNanos() {
-        return Math.max(TICK_NANOS, Math.min(LONGEST_TICK_NANOS, groups.readingDelay.nanos()));
+        long wait = Math.min(protocol.longestTickNanos(), groups.readingDelay.nanos());
+        long untilDeadline = untilDeadline();
+        return Math.max(TICK_NANOS, untilDeadline > 0 ? Math.min(wait, untilDeadline) : wait);
     }
 
     /** A timer of the state machine or of a session is work, so it ends the wait of an idle replica. */

@@ -19,6 +19,7 @@ public final class FakeTransport implements Transport {
     private volatile @Nullable PeerReceiver peers;
     private volatile @Nullable ClientReceiver clients;
     private volatile boolean closed;
+    private volatile boolean reads = true;
     private volatile java.util.function.Consumer<Frame> onSend = frame -> {};
 
     public PeerReceiver peers() {
@@ -41,6 +42,17 @@ public final class FakeTransport implements Transport {
     List<String> sent() {
         synchronized (sent) {
             return List.copyOf(sent);
+        }
+    }
+
+    void stopReading() {
+        reads = false;
+    }
+
+    @Override
+    public void afterReading(Runnable task) {
+        if (reads) {
+            task.run();
         }
     }
 

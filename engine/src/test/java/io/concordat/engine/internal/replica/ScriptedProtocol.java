@@ -35,6 +35,7 @@ public final class ScriptedProtocol implements Protocol {
     private volatile long proposable;
     private volatile boolean silentToOperators;
     private volatile long idleNanos;
+    private volatile long longestTickNanos;
 
     ScriptedProtocol(ProtocolStart start, String recovery) {
         this.start = start;
@@ -69,6 +70,15 @@ public final class ScriptedProtocol implements Protocol {
     /** From now on its state is the number 1, and it needs a tick only every {@code nanos}. */
     public void quiescent(long nanos) {
         idleNanos = nanos;
+    }
+
+    void longestTick(long nanos) {
+        longestTickNanos = nanos;
+    }
+
+    @Override
+    public long longestTickNanos() {
+        return longestTickNanos;
     }
 
     @Override

@@ -561,6 +561,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public long longestTickNanos() {
+            return inner.longestTickNanos();
+        }
+
+        @Override
         public List<Long> quiescentState() {
             return inner.quiescentState();
         }
