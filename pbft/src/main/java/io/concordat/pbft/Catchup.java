@@ -117,7 +117,7 @@ final class Catchup {
             beatAt = core.now();
             tickedAt = core.now();
         }
-        // The answer may be queued behind those for other groups. Ticks are then rare too.
+        // The answer may be queued behind those for other groups. The more of them pull, the rarer their ticks are.
         long elapsed = core.now() - tickedAt;
         pauseLeft = Math.max(0, pauseLeft - (pulls() ? Math.min(elapsed, PrimaryMonitor.TICK_NANOS) : elapsed));
         tickedAt = core.now();

@@ -2,11 +2,15 @@ package io.concordat.engine.internal.idle;
 
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.PeerIncarnations;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the groups of a node share so that idle ones cost little. Thread-safe. */
 public final class IdleGroups {
     final ElectionTurns turns;
     final ReadingDelay readingDelay;
+
+    /** The groups that are {@link Activity#BUSY}. */
+    final AtomicInteger busyGroups = new AtomicInteger();
 
     private final SharedHeartbeats heartbeats;
 

@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ticker {
     private static final long TICK_NANOS = 10_000_000;
+    /** A busy PBFT replica gets one {@link #TICK_NANOS} between its ticks for so many busy groups of the node. */
+    private static final int GROUPS_PER_TICK = 4;
+
+    /** Its clock counts ticks, and runs no slower than this anyway. */
+    private static final int MOST_TICKS_JOINED = 16;
 
     /** Deferred writes and the retries of clients need ticks for a while after the last request. */
     private static final long BUSY_NANOS = 200_000_000;
@@ -196,8 +201,10 @@ public final class Ticker {
         }
         long rest = rest();
         become(rest == 0 ? Activity.BUSY : Activity.RESTING);
+        int busyGroups = groups.busyGroups.get();
+
         owner.tick(due);
-        schedule(rest == 0 ? busyTickNanos() : parts.untilNext(rest));
+        schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
     }
 
     private void become(Activity other) {
@@ -206,13 +213,24 @@ public final class Ticker {
             throw new Invariant.Violation("a replica that is " + before + " cannot become " + other);
         }
         activity = other;
+        if ((before == Activity.BUSY) != (other == Activity.BUSY)) {
+            groups.busyGroups.addAndGet(other == Activity.BUSY ? 1 : -1);
+        }
     }
 
-    /** A node that reads late ticks seldom. Its protocols are then patient, and it spends less on ticks and beats. */
-    private long busyTickNanos() {
-        long wait = Math.min(protocol.longestTickNanos(), groups.readingDelay.nanos());
+    /** A tick waits as long as an answer of a peer does. The protocol is then patient, and spends less on beats. */
+    private long busyTickNanos(int busyGroups) {
+        long unread = Math.min(protocol.longestTickNanos(), groups.readingDelay.nanos());
+        long queued = behindOtherGroups(busyGroups);
+        long wait = queued > Math.max(TICK_NANOS, unread) ? parts.untilNext(queued) : unread;
         long untilDeadline = untilDeadline();
         return Math.max(TICK_NANOS, untilDeadline > 0 ? Math.min(wait, untilDeadline) : wait);
+    }
+
+    /** Queues on the links and at the peers cannot be measured here, so the number of busy groups stands for them. */
+    private long behindOtherGroups(int busyGroups) {
+        boolean waits = parts.sleeps() && turn.rule(protocol.status()) == TurnRule.TO_IDLE;
+        return waits ? Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS : 0;
     }
 
     /** A timer of the state machine or of a session is work, so it ends the wait of an idle replica. */
