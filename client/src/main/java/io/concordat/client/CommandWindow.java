@@ -154,8 +154,8 @@ final class CommandWindow {
     }
 
     /**
-     * No result of {@code bundle} has arrived, but a member may still hold it and would recognize a copy. It would order
-     * a bundle with more commands or newer acknowledgements as well.
+     * No result of {@code bundle} has arrived, but a member may still hold it and would recognize a copy. It would
+     * order a bundle with more commands or newer acknowledgements as well.
      */
     void repeatUnchanged(Bundle bundle) {
         if (bundle.firstNumber() >= base) {
