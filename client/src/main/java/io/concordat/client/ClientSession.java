@@ -464,7 +464,7 @@ public final class ClientSession {
                         || (once && results.failure().isFinal())) {
                     window.nothingHappened(sent.first(), certainCount(sent));
                 }
-                if (code == ErrorCode.BUSY) {
+                if (code == ErrorCode.BUSY || code == ErrorCode.GAP) {
                     window.signAnew(sent.first());
                 }
                 failed(from, results.failure(), code);

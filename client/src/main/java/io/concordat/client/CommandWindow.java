@@ -163,7 +163,7 @@ final class CommandWindow {
         }
     }
 
-    /** The group was too busy for the bundle that begins with {@code first}. It may need newer acknowledgements. */
+    /** The group was not ready for the bundle that begins with {@code first}. It may need newer acknowledgements. */
     void signAnew(long first) {
         unanswered.remove(first);
     }

@@ -295,18 +295,40 @@ class PipelineTest {
 
     private void repeatsUnchangedAfter(Consumer<FakeNodes.Arrived> mishap) {
         ClientSession session = world.openSession();
-        submit(session, "a");
+        CompletableFuture<Outcome> a = submit(session, "a");
         world.settle();
         FakeNodes.Arrived first = nodes.next();
         mishap.accept(first);
         world.runtime.run(Duration.ofNanos(FakeNodes.LATENCY));
-        submit(session, "b");
+        CompletableFuture<Outcome> b = submit(session, "b");
         world.runtime.run(Duration.ofMillis(1_500));
 
         List<FakeNodes.Arrived> again =
                 nodes.arrived.stream().filter(each -> each.bundle().count() > 0).toList();
         assertThat(again).extracting(FakeNodes.Arrived::commands).containsExactly(List.of("a"), List.of("b"));
         assertThat(again.get(0).bundle().encoded()).isEqualTo(first.bundle().encoded());
+        again.forEach(nodes::execute);
+        world.settle();
+        assertThat(List.of(a.join(), b.join())).containsExactly(reply("a!"), reply("b!"));
+    }
+
+    /** The group has decided the old bundle, so no member waits for it any more. */
+    @Test
+    void afterAGapTheCommandsFormANewBundle() {
+        ClientSession session = world.openSession();
+        CompletableFuture<Outcome> a = submit(session, "a");
+        world.settle();
+        CompletableFuture<Outcome> b = submit(session, "b");
+        world.settle();
+        nodes.execute(nodes.next());
+        nodes.refuse(nodes.next(), "GAP", 0, false);
+        world.runtime.run(Duration.ofMillis(200));
+
+        FakeNodes.Arrived again = nodes.next();
+        assertThat(again.bundle().repliesAcknowledged()).isEqualTo(1);
+        nodes.execute(again);
+        world.settle();
+        assertThat(List.of(a.join(), b.join())).containsExactly(reply("a!"), reply("b!"));
     }
 
     @Test
