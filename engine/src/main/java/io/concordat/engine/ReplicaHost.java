@@ -18,7 +18,6 @@ import io.concordat.engine.internal.host.NodeAdministration;
 import io.concordat.engine.internal.host.SpaceWatch;
 import io.concordat.engine.internal.idle.SharedHeartbeats;
 import io.concordat.engine.internal.log.LogWriter;
-import io.concordat.engine.internal.log.Watermark.PeerIncarnation;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.internal.Logs;
@@ -383,9 +382,9 @@ public final class ReplicaHost implements AutoCloseable {
 
         @Override
         public void connected(int node, PeerHello theirs) {
-            PeerIncarnation met = incarnations.met(node, theirs);
-            String rollback = incarnations.rolledBack(node, theirs.seen());
-            groups.all().forEach(group -> group.connected(node, theirs, met, rollback));
+            incarnations.greeted(node, theirs);
+            groups.examine(node);
+            groups.all().forEach(group -> group.connected(node, theirs));
         }
 
         @Override

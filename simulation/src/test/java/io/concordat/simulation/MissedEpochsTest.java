@@ -169,6 +169,32 @@ class MissedEpochsTest {
         script.heals();
     }
 
+    /** The peers show it a start from before the loss, under a key that it learns of only after their greeting. */
+    @Test
+    void aWipedMemberWithARotatedKeyRecoversOnlyOnce() {
+        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft"), 1);
+        SimulatedNode wiped = script.cluster.node(3);
+        script.await(script.administrator.rotateKey(wiped.number, ScriptedChanges.TIMEOUT));
+        for (int start = 0; start < 3; start++) {
+            wiped.crash();
+            wiped.start();
+            script.pass(500);
+        }
+        // The last node dials all others, and over long links all greetings come before the history.
+        script.cluster.network.distance(20 * ScriptedChanges.MILLI, 100_000_000);
+        wipe(wiped);
+        script.until("it has recovered", () -> wiped.runsIn(1) && wiped.intact() && wiped.recoveryIsDurable());
+        script.pass(1_000);
+
+        script.cluster.node(2).crash();
+        wiped.crash();
+        wiped.start();
+        script.pass(2_000);
+
+        assertThat(wiped.role()).isNotEqualTo("recovery");
+        script.heals();
+    }
+
     private static void restartSoon(SimulatedNode node) {
         node.incarnation().crashAfter(0, node::crash);
         node.restartLater(300 * ScriptedChanges.MILLI, 300 * ScriptedChanges.MILLI);

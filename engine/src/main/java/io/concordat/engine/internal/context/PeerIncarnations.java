@@ -90,10 +90,19 @@ public final class PeerIncarnations {
         return new PeerHello(own, latest.getOrDefault(node, SignedStart.NONE));
     }
 
-    /** Takes note of a new connection. Returns the peer's start for the disk, or null if the peer did not sign it. */
-    public @Nullable PeerIncarnation met(int node, PeerHello theirs) {
+    /** Takes note of a new connection. */
+    public void greeted(int node, PeerHello theirs) {
         current.put(node, theirs);
         connected.put(node, theirs);
+    }
+
+    /** The latest hello of {@code node}; null if it was never connected. */
+    public @Nullable PeerHello helloOf(int node) {
+        return current.get(node);
+    }
+
+    /** Returns the peer's start for the disk, or null if no known key of the peer has signed it. */
+    public @Nullable PeerIncarnation met(int node, PeerHello theirs) {
         if (!signedBy(node, theirs.start())) {
             return null;
         }

@@ -20,7 +20,6 @@ import io.concordat.engine.internal.epoch.EpochLinks;
 import io.concordat.engine.internal.epoch.EpochMessage;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.idle.IdleGroups;
-import io.concordat.engine.internal.log.Watermark;
 import io.concordat.engine.internal.peers.PeerTraffic;
 import io.concordat.engine.internal.replica.CatchUpServer;
 import io.concordat.engine.internal.replica.Replica;
@@ -304,27 +303,23 @@ public final class GroupHost {
         current.diskSpace(full);
     }
 
-    /**
-     * @param met the start of the peer, to be stored so that this node can later prove a rollback of the peer's disk
-     * @param rollback why this node's own disk was rolled back; null without a proof
-     */
-    public void connected(
-            int node, Transport.PeerHello theirs, Watermark.@Nullable PeerIncarnation met, @Nullable String rollback) {
-        parts.firstPeers.connected(node, theirs.incarnation());
-        if (met != null) {
-            parts.node.writer().peerStarted(parts.log, met);
-        }
-        // Frames of this peer may reach a running replica before a task on the loop does.
+    /** A peer has proved that this node's disk was rolled back. */
+    public void rolledBack(String reason) {
+        // Frames of that peer may reach a running replica before a task on the loop does.
         Replica replica = current.get();
-        if (rollback != null) {
-            current.ifPresent(now -> now.rolledBackLater(rollback));
-        }
-        current.ifPresent(now -> now.connected(node, theirs));
+        current.ifPresent(now -> now.rolledBackLater(reason));
         post(() -> {
             Replica now = current.get();
-            if (rollback != null && (now == null || now.stopped || !now.equals(replica))) {
-                entry.rolledBack(rollback);
+            if (now == null || now.stopped || !now.equals(replica)) {
+                entry.rolledBack(reason);
             }
+        });
+    }
+
+    public void connected(int node, Transport.PeerHello theirs) {
+        parts.firstPeers.connected(node, theirs.incarnation());
+        current.ifPresent(now -> now.connected(node, theirs));
+        post(() -> {
             if (owner.decided().epoch() > 0 || exchange.known().epoch() > 0) {
                 exchange.announceTo(node);
             }

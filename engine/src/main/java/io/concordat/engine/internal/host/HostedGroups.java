@@ -28,6 +28,7 @@ import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.Transport.PeerHello;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -173,6 +174,22 @@ public final class HostedGroups {
         }
     }
 
+    /** Stores the start in the latest hello of a peer, and heeds its proof that this node's disk was rolled back. */
+    public void examine(int peer) {
+        PeerHello theirs = node.incarnations().helloOf(peer);
+        if (theirs == null) {
+            return;
+        }
+        Watermark.PeerIncarnation met = node.incarnations().met(peer, theirs);
+        if (met != null) {
+            logs().forEach(log -> node.writer().peerStarted(log, met));
+        }
+        String rollback = node.incarnations().rolledBack(peer, theirs.seen());
+        if (rollback != null) {
+            groups.values().forEach(group -> group.rolledBack(rollback));
+        }
+    }
+
     public void diskSpace(boolean full) {
         diskFull = full;
         groups.values().forEach(group -> group.diskSpace(full));
@@ -253,6 +270,8 @@ public final class HostedGroups {
             if (history.group() == 0 && history.epoch() > decided.epoch()) {
                 decided = history;
                 node.incarnations().follow(history);
+                // A node that was away or wiped is greeted under keys that it learns of only now.
+                history.roster().members().forEach(member -> examine(member.node()));
                 node.epochs().learned(history);
                 groups.values().forEach(GroupHost::wake);
             }
