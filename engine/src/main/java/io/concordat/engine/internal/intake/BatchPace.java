@@ -8,10 +8,17 @@ package io.concordat.engine.internal.intake;
  * <p>A batch of several sessions shows a crowd. The next one waits for its decision, and then for as many bundles as it
  * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took.
  *
- * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. Confined to the loop.
+ * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. But only the fastest recent decision shows
+ * the link. What others take beyond it, they spend in queues, which more batches would lengthen. So the next batch waits
+ * that long instead. Confined to the loop.
  */
 public final class BatchPace {
     public static final long LONGEST_WAIT_NANOS = 20_000_000;
+
+    /** After this time, a link that has become slower no longer counts as a queue. */
+    static final long MEMORY_NANOS = 30_000_000_000L;
+
+    private final long mostForQueues;
 
     /** The bundles of the newest batch; 0 if it has at most one session. */
     private int crowd;
@@ -22,6 +29,33 @@ public final class BatchPace {
     private long beforeNewest;
     private long proposedAt;
     private long longestWait;
+
+    /** The batch whose decision is being timed; 0 for none. */
+    private long timed;
+
+    private long timedSince;
+    private long fastest = Long.MAX_VALUE;
+    private long fastestAt;
+    private long queued;
+
+    /** {@code longestPauseNanos}: how long the protocol lets a leader hold back commands. */
+    BatchPace(long longestPauseNanos) {
+        this.mostForQueues = longestPauseNanos / 3;
+    }
+
+    /** After every input: the entries up to {@code decided} are committed. */
+    void decided(long now, long decided) {
+        if (timed == 0 || decided < timed) {
+            return;
+        }
+        timed = 0;
+        long took = now - timedSince;
+        if (took <= fastest || now - fastestAt > MEMORY_NANOS) {
+            fastest = took;
+            fastestAt = now;
+        }
+        queued = Math.min(mostForQueues, took - fastest);
+    }
 
     /** Whether the {@code waiting} bundles may be proposed now; the entries up to {@code decided} are committed. */
     boolean allows(long now, long decided, int waiting) {
@@ -51,12 +85,16 @@ public final class BatchPace {
         crowd = severalSessions ? bundles : 0;
         expected = 0;
         proposedAt = now;
-        longestWait = LONGEST_WAIT_NANOS;
+        longestWait = Math.max(LONGEST_WAIT_NANOS, queued);
     }
 
     void accepted(long index) {
         beforeNewest = newest;
         newest = index;
+        if (timed == 0) {
+            timed = index;
+            timedSince = proposedAt;
+        }
     }
 
     /** The proposals may be lost. */
@@ -64,5 +102,6 @@ public final class BatchPace {
         longestWait = 0;
         newest = 0;
         beforeNewest = 0;
+        timed = 0;
     }
 }

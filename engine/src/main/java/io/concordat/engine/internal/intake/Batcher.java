@@ -51,7 +51,7 @@ public final class Batcher {
     private final FairQueue queue = new FairQueue();
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
-    private final BatchPace pace = new BatchPace();
+    private final BatchPace pace;
     private final CatchUpPace catchUp;
     private final Laggards laggards = new Laggards();
     private long lagCheckedAt;
@@ -73,6 +73,7 @@ public final class Batcher {
         this.progress = progress;
         this.replica = replica;
         this.batchBytes = context.limits().batchBytes();
+        this.pace = new BatchPace(protocol.longestPauseNanos());
         this.catchUp = new CatchUpPace(protocol.longestPauseNanos());
         this.lagCheckedAt = context.clock().monotonicNanos();
     }
@@ -127,6 +128,7 @@ public final class Batcher {
         boolean due = deadlines.due(protocol.proposableTime(lastStep));
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
         long now = context.clock().monotonicNanos();
+        pace.decided(now, progress.handed().index());
         if (!catchUp.allows(now, progress.handed().index())) {
             wakeAfter(queue.size() == 0 && !due ? 0 : catchUp.pauseLeft(now));
             return;

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Test;
 class BatchPaceTest {
     private static final long NOW = -5_000_000_000L;
 
-    private final BatchPace pace = new BatchPace();
+    private static final long MILLI = 1_000_000;
+
+    private final BatchPace pace = new BatchPace(600 * MILLI);
 
     @BeforeEach
     void proposeTwoBatches() {
@@ -57,6 +59,55 @@ class BatchPaceTest {
     void onASlowLinkBatchesFollowEachOtherWithoutADecision() {
         assertThat(pace.allows(NOW + BatchPace.LONGEST_WAIT_NANOS - 1, 0, 1)).isFalse();
         assertThat(pace.allows(NOW + BatchPace.LONGEST_WAIT_NANOS, 0, 1)).isTrue();
+    }
+
+    @Test
+    void aLinkThatIsAlwaysSlowIsNoQueue() {
+        long now = decidedAfter(NOW, 150, 160, 155);
+        assertThat(waitOfTheThirdBatch(now)).isEqualTo(BatchPace.LONGEST_WAIT_NANOS);
+    }
+
+    @Test
+    void batchesAreAsFarApartAsTheLastOneWasQueued() {
+        long now = decidedAfter(NOW, 5, 125);
+        assertThat(waitOfTheThirdBatch(now)).isEqualTo(120 * MILLI);
+        assertThat(waitOfTheThirdBatch(decidedAfter(now, 5))).isEqualTo(BatchPace.LONGEST_WAIT_NANOS);
+    }
+
+    @Test
+    void aQueueHoldsCommandsBackForAThirdOfTheLongestPauseAtMost() {
+        assertThat(waitOfTheThirdBatch(decidedAfter(NOW, 5, 5_000))).isEqualTo(200 * MILLI);
+    }
+
+    @Test
+    void aLinkThatHasBecomeSlowIsNoQueueAfterSomeTime() {
+        long now = decidedAfter(NOW, 5, 150);
+        now = decidedAfter(now + BatchPace.MEMORY_NANOS, 150);
+        assertThat(waitOfTheThirdBatch(now)).isEqualTo(BatchPace.LONGEST_WAIT_NANOS);
+    }
+
+    /** One batch after the other is decided after so many milliseconds. Returns the time of the last decision. */
+    private long decidedAfter(long from, long... millis) {
+        pace.leaderChanged();
+        long now = from;
+        for (long each : millis) {
+            pace.proposed(now, 1, false);
+            pace.accepted(1);
+            now += each * MILLI;
+            pace.decided(now, 1);
+        }
+        return now;
+    }
+
+    private long waitOfTheThirdBatch(long now) {
+        pace.proposed(now, 1, false);
+        pace.accepted(21);
+        pace.accepted(22);
+        long wait = 0;
+        while (!pace.allows(now + wait, 20, 1)) {
+            wait += MILLI;
+        }
+        return wait;
     }
 
     @Test
