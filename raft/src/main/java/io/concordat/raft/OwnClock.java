@@ -7,8 +7,8 @@ package io.concordat.raft;
  * ticks.
  *
  * <p>A tick counts for as long as the next one may take if it is on time. A replica that may rest ticks seldom, so
- * that is a quarter of the election timeout. It asks for a tick every 10 ms during an election, as a leader with
- * unfinished work, and shortly before its election timer runs out.
+ * that is a quarter of the election timeout, less the time for which its node leaves messages unread. It asks for a tick
+ * every 10 ms during an election, as a leader with unfinished work, and shortly before its election timer runs out.
  *
  * <p>Timers hold real times, and are postponed by what this clock loses. Leases and heartbeats never use it.
  */
@@ -18,6 +18,7 @@ final class OwnClock {
 
     private final long mostPerTick;
     private final long mostWhenBusy;
+    private long unread;
     private boolean started;
     /** Time after this does not count until the next tick. */
     private long countsUntil;
@@ -25,6 +26,16 @@ final class OwnClock {
     OwnClock(long electionNanos) {
         this.mostPerTick = electionNanos / 4;
         this.mostWhenBusy = Math.min(mostPerTick, Math.max(TICK_NANOS, electionNanos / TICKS_PER_TIMEOUT));
+    }
+
+    /** Holds from the next tick on. */
+    void readsLate(long nanos) {
+        unread = nanos;
+    }
+
+    /** Ticks up to {@code nanos} were skipped on purpose. The reports that would have ended a wait may be unread. */
+    void slept(long nanos) {
+        ticked(nanos - unread, false);
     }
 
     /** Returns how much of the time since the last call does not count. */
@@ -37,9 +48,9 @@ final class OwnClock {
         return lost;
     }
 
-    /** A tick has come at {@code nanos}, or was skipped on purpose. */
     void ticked(long nanos, boolean busy) {
-        long until = nanos + (busy ? mostWhenBusy : mostPerTick);
+        long mostAtRest = Math.max(mostWhenBusy, mostPerTick - unread);
+        long until = nanos + (busy ? mostWhenBusy : mostAtRest);
         countsUntil = started && !busy ? Math.max(countsUntil, until) : until;
         started = true;
     }

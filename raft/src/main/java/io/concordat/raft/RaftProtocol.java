@@ -144,6 +144,11 @@ public final class RaftProtocol implements Protocol {
         return !failed && role.idle() && !role.electing() ? core.config.idleNanos() : 0;
     }
 
+    @Override
+    public void readsLate(long nanos) {
+        clock.readsLate(nanos);
+    }
+
     /** Each tick then sends a heartbeat, and no gap counts as a pause. */
     @Override
     public long longestTickNanos() {
@@ -170,7 +175,7 @@ public final class RaftProtocol implements Protocol {
     @Override
     public void sleptUntil(long nanos) {
         lastTick = Math.max(lastTick, nanos);
-        clock.ticked(nanos, false);
+        clock.slept(nanos);
     }
 
     @Override

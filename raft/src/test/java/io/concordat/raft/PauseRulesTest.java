@@ -3,6 +3,8 @@ package io.concordat.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas that did not run for a while: what their timers and cluster time may conclude from it. */
 class PauseRulesTest {
@@ -57,6 +59,32 @@ class PauseRulesTest {
         assertThat(c.at(1).leads()).isTrue();
         tickLate(c, 22, 40);
         assertThat(c.at(1).leads()).isFalse();
+    }
+
+    /** Its ticks are on time, because the thread that ticks has little to do. */
+    @Test
+    void aRestingLeaderIsPatientWhileItsNodeReadsLate() {
+        TestCluster c = TestCluster.led(3, 1);
+        c.isolate(1);
+        c.at(1).protocol().readsLate(200 * MILLI);
+        tickLate(c, TICKS_PER_TIMEOUT - 20, 100);
+        assertThat(c.at(1).leads()).isTrue();
+
+        c.at(1).protocol().readsLate(0);
+        tickLate(c, 4, 100);
+        assertThat(c.at(1).leads()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "400, true"})
+    void aSleepCountsOnlyUpToTheReportsThatItsNodeHasRead(long unreadMillis, boolean leads) {
+        TestCluster c = TestCluster.led(3, 1);
+        c.isolate(1);
+        c.now += 600 * MILLI;
+        c.at(1).protocol().readsLate(unreadMillis * MILLI);
+        c.at(1).protocol().sleptUntil(c.now);
+        c.tick(1);
+        assertThat(c.at(1).leads()).isEqualTo(leads);
     }
 
     @Test

@@ -26,17 +26,19 @@ final class ReadingDelay {
         this.begunAt = clock.monotonicNanos() - INTERVAL_NANOS;
     }
 
-    /**
-     * A delay counts while it lasts, and then until the next measurement ends, but at most for as long again. Begins
-     * that measurement if it is due.
-     */
-    synchronized long nanos() {
+    /** Begins a measurement if one is due. Only busy groups call this, so an idle node is not woken. */
+    synchronized void measure() {
         long now = clock.monotonicNanos();
         if (!measuring && now - begunAt >= INTERVAL_NANOS) {
             measuring = true;
             begunAt = now;
             afterReading.execute(this::measured);
         }
+    }
+
+    /** A delay counts while it lasts, and then until the next measurement ends, but at most for as long again. */
+    synchronized long nanos() {
+        long now = clock.monotonicNanos();
         return Math.max(measuring ? now - begunAt : 0, now - endedAt < lastNanos ? lastNanos : 0);
     }
 

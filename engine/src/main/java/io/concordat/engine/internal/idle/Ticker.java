@@ -203,6 +203,7 @@ public final class Ticker {
         become(rest == 0 ? Activity.BUSY : Activity.RESTING);
         int busyGroups = groups.busyGroups.get();
 
+        protocol.readsLate(groups.readingDelay.nanos());
         owner.tick(due);
         schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
     }
@@ -220,6 +221,7 @@ public final class Ticker {
 
     /** A tick waits as long as an answer of a peer does. The protocol is then patient, and spends less on beats. */
     private long busyTickNanos(int busyGroups) {
+        groups.readingDelay.measure();
         long unread = Math.min(protocol.longestTickNanos(), groups.readingDelay.nanos());
         long queued = behindOtherGroups(busyGroups);
         long wait = queued > Math.max(TICK_NANOS, unread) ? parts.untilNext(queued) : unread;

@@ -27,6 +27,7 @@ class ReadingDelayTest {
 
     private long millisAfter(long millis) {
         now += millis * MILLI;
+        delay.measure();
         return delay.nanos() / MILLI;
     }
 
@@ -39,6 +40,12 @@ class ReadingDelayTest {
         assertThat(millisAfter(299)).isEqualTo(300);
         ioThread.remove().run();
         assertThat(millisAfter(1)).isZero();
+    }
+
+    @Test
+    void aReplicaThatRestsWakesNoIoThread() {
+        assertThat(delay.nanos()).isZero();
+        assertThat(ioThread).isEmpty();
     }
 
     @Test

@@ -35,6 +35,17 @@ class LateReadingTest {
     }
 
     @Test
+    void theProtocolLearnsHowLongMessagesWait() {
+        stage.advance(Duration.ofSeconds(1));
+        assertThat(side.unreadNanos()).isZero();
+
+        node.transport.stopReading();
+        stage.advance(Duration.ofSeconds(1));
+
+        assertThat(side.unreadNanos()).isBetween(900 * MILLI, 1_000 * MILLI);
+    }
+
+    @Test
     void aProtocolThatAllowsNothingKeepsItsTicks() {
         node.transport.stopReading();
 

@@ -36,6 +36,7 @@ public final class ScriptedProtocol implements Protocol {
     private volatile boolean silentToOperators;
     private volatile long idleNanos;
     private volatile long longestTickNanos;
+    private volatile long unreadNanos;
 
     ScriptedProtocol(ProtocolStart start, String recovery) {
         this.start = start;
@@ -79,6 +80,15 @@ public final class ScriptedProtocol implements Protocol {
     @Override
     public long longestTickNanos() {
         return longestTickNanos;
+    }
+
+    @Override
+    public void readsLate(long nanos) {
+        unreadNanos = nanos;
+    }
+
+    long unreadNanos() {
+        return unreadNanos;
     }
 
     @Override

@@ -19,10 +19,11 @@ public record Load(int groups, double largeShare, boolean mild) {
     public static final int CLIENTS = 8;
 
     /**
-     * How much slower than the others one machine may become in a mild seed. Each group keeps a sixteenth of a core.
-     * With less, a primary pauses for longer than a Byzantine one is allowed to, and so must lose its view.
+     * How much slower than the others one machine may become in a mild seed. The load takes half of a machine, and
+     * groups share no batches. So a PBFT primary of several groups that is more than twice as slow cannot order the
+     * load, and rightly loses its view.
      */
-    public int mildSlowdown(int cores) {
-        return Math.min(MILD_SLOWDOWN, 2 * MILD_SLOWDOWN * cores / groups);
+    public int mildSlowdown(boolean primary) {
+        return primary && groups > 1 ? 2 : MILD_SLOWDOWN;
     }
 }

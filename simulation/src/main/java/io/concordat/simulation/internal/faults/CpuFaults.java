@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.faults;
 
 import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 
+import io.concordat.protocol.Protocol.Role;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -60,7 +61,7 @@ final class CpuFaults {
         node.cpu().filter(cpu -> cpu.slowdown() == 1 && !(mild && sharing)).ifPresent(cpu -> {
             context.count(CpuFault.SLOW_CPU.word(), node);
             Load load = cluster.plan.load;
-            int worst = load != null && mild ? load.mildSlowdown(cpu.cores()) : WORST_SLOWDOWN;
+            int worst = load != null && mild ? load.mildSlowdown(node.monitor.role() == Role.PRIMARY) : WORST_SLOWDOWN;
             cpu.slowDown((int) random.between(2, worst));
             context.later(1_000, 10_000, () -> cpu.slowDown(1));
         });

@@ -566,6 +566,11 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
 
         @Override
+        public void readsLate(long nanos) {
+            inner.readsLate(nanos);
+        }
+
+        @Override
         public List<Long> quiescentState() {
             return inner.quiescentState();
         }
