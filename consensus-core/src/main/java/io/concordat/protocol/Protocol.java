@@ -86,7 +86,7 @@ public interface Protocol {
         return 0;
     }
 
-    /** Before each tick and each {@link #sleptUntil}: how long messages now wait until this node reads them. */
+    /** Called before each tick: how long messages now wait until this node reads them. */
     default void readsLate(long nanos) {}
 
     /**

@@ -42,6 +42,9 @@ final class Leader implements RoleState {
     private final LeaderReads reads;
     private ClusterTime time;
     private List<Integer> voters = List.of();
+    /** The end of the last sleep. No follower has owed an answer for longer. */
+    private long askingSince;
+
     private long firstOwn;
     private long heartbeatAt;
     private long tickedAt;
@@ -71,6 +74,7 @@ final class Leader implements RoleState {
         core.leader.lead();
         firstOwn = core.log.lastIndex() + 1;
         tickedAt = core.now();
+        askingSince = core.now();
         voters = core.members().members().stream().map(Member::node).toList();
         for (int node : voters) {
             if (node != core.self) {
@@ -240,7 +244,10 @@ final class Leader implements RoleState {
 
     @Override
     public boolean idle() {
-        return core.log.commit() == core.log.lastIndex() && reads.isEmpty() && !transfer.inProgress();
+        return core.log.commit() == core.log.lastIndex()
+                && reads.isEmpty()
+                && !transfer.inProgress()
+                && hasQuorumAt(core.now() + core.config.idleNanos());
     }
 
     @Override
@@ -270,19 +277,26 @@ final class Leader implements RoleState {
 
     /** Whether a majority was in contact within the shortest election timeout; if not, there may be another leader. */
     private boolean hasQuorum() {
-        return core.isMajority(voters.stream()
-                .filter(node -> node == core.self || inContact(followers.get(node), 1))
-                .toList());
+        return hasQuorumAt(core.now());
     }
 
-    /** The last write and the last commit count while the group is idle, because the next ones will take as long. */
-    private long delay() {
+    /** Unless further answers arrive. */
+    private boolean hasQuorumAt(long nanos) {
+        return nanos - Math.max(askingSince, contactOfMajority()) <= core.timeout.nanos();
+    }
+
+    private long contactOfMajority() {
         long[] contacts = new long[voters.size()];
         for (int i = 0; i < contacts.length; i++) {
             FollowerProgress progress = followers.get(voters.get(i));
             contacts[i] = progress == null ? core.now() : progress.lastContact();
         }
-        long silence = core.now() - CommitRule.majorityReached(contacts) - core.config.heartbeatNanos();
+        return CommitRule.majorityReached(contacts);
+    }
+
+    /** The last write and the last commit count while the group is idle, because the next ones will take as long. */
+    private long delay() {
+        long silence = core.now() - contactOfMajority() - core.config.heartbeatNanos();
         return Math.max(silence, Math.max(core.diskDelay(), lastCommitNanos));
     }
 
@@ -448,7 +462,13 @@ final class Leader implements RoleState {
     }
 
     @Override
+    public void sleptUntil(long nanos) {
+        askingSince = Math.max(askingSince, nanos);
+    }
+
+    @Override
     public void postpone(long nanos) {
+        askingSince = Math.min(core.now(), askingSince + nanos);
         followers.values().forEach(progress -> progress.postpone(nanos, core.now()));
         if (overtakenAt != NEVER) {
             overtakenAt += nanos;

@@ -8,7 +8,7 @@ package io.concordat.raft;
  *
  * <p>A tick counts for as long as the next one may take if it is on time. A replica that may rest ticks seldom, so
  * that is a quarter of the election timeout, less the time for which its node leaves messages unread. It asks for a tick
- * every 10 ms during an election, as a leader with unfinished work, and shortly before its election timer runs out.
+ * every 10 ms during an election, as a leader with unfinished work, and shortly before a timeout ends.
  *
  * <p>Timers hold real times, and are postponed by what this clock loses. Leases and heartbeats never use it.
  */
@@ -33,11 +33,7 @@ final class OwnClock {
         unread = nanos;
     }
 
-    /** Ticks up to {@code nanos} were skipped on purpose. The reports that would have ended a wait may be unread. */
-    void slept(long nanos) {
-        ticked(nanos - unread, false);
-    }
-
+    /** A tick has come at {@code nanos}, or was skipped on purpose. */
     /** Returns how much of the time since the last call does not count. */
     long lost(long now) {
         if (!started || now <= countsUntil) {

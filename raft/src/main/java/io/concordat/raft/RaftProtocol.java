@@ -175,7 +175,8 @@ public final class RaftProtocol implements Protocol {
     @Override
     public void sleptUntil(long nanos) {
         lastTick = Math.max(lastTick, nanos);
-        clock.slept(nanos);
+        clock.ticked(nanos, false);
+        roles.current().sleptUntil(nanos);
     }
 
     @Override

@@ -52,6 +52,9 @@ interface RoleState {
     /** Ticks were missing for {@code nanos}: conclusions from elapsed time are invalid. */
     default void paused(long nanos) {}
 
+    /** This replica has slept until {@code nanos}, and has sent no heartbeats of its own. */
+    default void sleptUntil(long nanos) {}
+
     /** The answer to a read of the log that this role or an earlier one requested. */
     default void logRead(Event.LogRead read) {}
 

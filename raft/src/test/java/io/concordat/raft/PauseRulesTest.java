@@ -3,8 +3,6 @@ package io.concordat.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas that did not run for a while: what their timers and cluster time may conclude from it. */
 class PauseRulesTest {
@@ -36,7 +34,10 @@ class PauseRulesTest {
     void F21_aLeaderWithoutAQuorumStepsDownAlthoughTicksAreLate() {
         TestCluster c = TestCluster.led(3, 1);
         c.isolate(1);
-        tickLate(c, 5);
+        // The last quarter of the timeout is counted in ticks of 10 ms.
+        tickLate(c, 4);
+        assertThat(c.at(1).leads()).isTrue();
+        tickLate(c, TICKS_PER_TIMEOUT / 4 + 1);
         assertThat(c.at(1).leads()).isFalse();
     }
 
@@ -71,20 +72,20 @@ class PauseRulesTest {
         assertThat(c.at(1).leads()).isTrue();
 
         c.at(1).protocol().readsLate(0);
-        tickLate(c, 4, 100);
+        tickLate(c, TICKS_PER_TIMEOUT / 4 + 2, 100);
         assertThat(c.at(1).leads()).isFalse();
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, false", "400, true"})
-    void aSleepCountsOnlyUpToTheReportsThatItsNodeHasRead(long unreadMillis, boolean leads) {
+    @Test
+    void aLeaderThatHasSleptWaitsAWholeTimeoutForAnswersToItsHeartbeats() {
         TestCluster c = TestCluster.led(3, 1);
         c.isolate(1);
-        c.now += 600 * MILLI;
-        c.at(1).protocol().readsLate(unreadMillis * MILLI);
+        c.now += 400 * MILLI;
         c.at(1).protocol().sleptUntil(c.now);
-        c.tick(1);
-        assertThat(c.at(1).leads()).isEqualTo(leads);
+        c.run(TICKS_PER_TIMEOUT - 1);
+        assertThat(c.at(1).leads()).isTrue();
+        c.run(2);
+        assertThat(c.at(1).leads()).isFalse();
     }
 
     @Test

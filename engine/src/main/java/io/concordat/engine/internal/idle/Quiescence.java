@@ -25,7 +25,7 @@ public final class Quiescence {
     private final BooleanSupplier unoccupied;
     private final Runnable wake;
     private final SharedHeartbeats heartbeats;
-    private final ReadingDelay readingDelay;
+
     private final boolean needsAll;
 
     private List<Long> state = List.of();
@@ -39,13 +39,16 @@ public final class Quiescence {
      * @param wake must lead to a call of {@link #agreement} on the loop; any thread
      */
     public Quiescence(
-            ReplicaContext context, IdleGroups groups, Protocol protocol, BooleanSupplier unoccupied, Runnable wake) {
+            ReplicaContext context,
+            SharedHeartbeats heartbeats,
+            Protocol protocol,
+            BooleanSupplier unoccupied,
+            Runnable wake) {
         this.context = context;
         this.protocol = protocol;
         this.unoccupied = unoccupied;
         this.wake = wake;
-        this.heartbeats = groups.heartbeats();
-        this.readingDelay = groups.readingDelay;
+        this.heartbeats = heartbeats;
         this.needsAll = EpochSettings.decode(context.setup().settings()).revision() < QUORUM_REVISION;
     }
 
@@ -57,7 +60,6 @@ public final class Quiescence {
         QuiescentGroup.Missed missed = heartbeats.missed(announced);
         missed.reports().forEach((node, at) -> protocol.heardFrom(node, Math.min(at, now)));
         if (ticksSkipped) {
-            protocol.readsLate(readingDelay.nanos());
             protocol.sleptUntil(Math.min(missed.watchedUntil(), now));
         }
         return ticksSkipped;

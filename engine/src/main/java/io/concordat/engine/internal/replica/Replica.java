@@ -121,7 +121,7 @@ public final class Replica extends ReplicaLoop {
         this.clock = context.clock();
         this.protocol = ProtocolWiring.start(context, start);
         this.now = clock.monotonicNanos();
-        this.quiescence = new Quiescence(context, idle, protocol, this::unoccupied, () -> post(() -> {}));
+        this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
         this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());
         this.status = protocol.status();
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
