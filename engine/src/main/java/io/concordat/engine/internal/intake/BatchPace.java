@@ -6,7 +6,8 @@ package io.concordat.engine.internal.intake;
  * flight would wait for each other.
  *
  * <p>A batch of several sessions shows a crowd. The next one waits for its decision, and then for as many bundles as it
- * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took.
+ * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took, and only
+ * until {@link #ENOUGH_BUNDLES} wait.
  *
  * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. But only the fastest recent decision shows
  * the link. What others take beyond it, they spend in queues, which more batches would lengthen. So the next batch waits
@@ -14,6 +15,9 @@ package io.concordat.engine.internal.intake;
  */
 public final class BatchPace {
     public static final long LONGEST_WAIT_NANOS = 20_000_000;
+
+    /** Their own signatures cost several times as much as a batch, so waiting for more would only leave cores idle. */
+    static final int ENOUGH_BUNDLES = 24;
 
     /** After this time, a link that has become slower no longer counts as a queue. */
     static final long MEMORY_NANOS = 30_000_000_000L;
@@ -62,7 +66,7 @@ public final class BatchPace {
         if (now - proposedAt >= longestWait) {
             return true;
         }
-        if (crowd == 0) {
+        if (crowd == 0 || waiting >= ENOUGH_BUNDLES) {
             return beforeNewest <= decided;
         }
         if (expected == 0 && newest <= decided) {

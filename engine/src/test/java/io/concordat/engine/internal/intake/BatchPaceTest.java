@@ -29,11 +29,19 @@ class BatchPaceTest {
     void afterABatchOfSeveralSessionsTheNextWaitsForItsDecisionAndForTheirNextBundles() {
         pace.proposed(NOW, 3, true);
         pace.accepted(13);
-        assertThat(pace.allows(NOW + 500, 12, 100)).isFalse();
+        assertThat(pace.allows(NOW + 500, 12, BatchPace.ENOUGH_BUNDLES - 1)).isFalse();
         assertThat(pace.lingers(NOW + 500)).isZero();
         assertThat(pace.allows(NOW + 1_000, 13, 2)).isFalse();
         assertThat(pace.allows(NOW + 1_100, 13, 4)).isFalse();
         assertThat(pace.allows(NOW + 1_200, 13, 5)).isTrue();
+    }
+
+    @Test
+    void aLargeCrowdHasTwoUndecidedBatches() {
+        pace.proposed(NOW, 30, true);
+        pace.accepted(13);
+        assertThat(pace.allows(NOW + 500, 11, BatchPace.ENOUGH_BUNDLES)).isFalse();
+        assertThat(pace.allows(NOW + 500, 12, BatchPace.ENOUGH_BUNDLES)).isTrue();
     }
 
     @Test
