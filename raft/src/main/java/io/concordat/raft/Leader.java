@@ -275,7 +275,7 @@ final class Leader implements RoleState {
         return !commitStalls() || core.now() - committedAt <= CONTACT * core.timeout.nanos();
     }
 
-    /** Whether a majority was in contact within the shortest election timeout; if not, there may be another leader. */
+    /** False if no majority has answered for an election timeout, a sleep apart. There may then be another leader. */
     private boolean hasQuorum() {
         return hasQuorumAt(core.now());
     }

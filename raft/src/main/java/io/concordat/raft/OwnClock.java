@@ -33,7 +33,6 @@ final class OwnClock {
         unread = nanos;
     }
 
-    /** A tick has come at {@code nanos}, or was skipped on purpose. */
     /** Returns how much of the time since the last call does not count. */
     long lost(long now) {
         if (!started || now <= countsUntil) {
@@ -44,6 +43,7 @@ final class OwnClock {
         return lost;
     }
 
+    /** A tick has come at {@code nanos}, or was skipped on purpose. */
     void ticked(long nanos, boolean busy) {
         long mostAtRest = Math.max(mostWhenBusy, mostPerTick - unread);
         long until = nanos + (busy ? mostWhenBusy : mostAtRest);

@@ -77,8 +77,8 @@ public final class BatchPace {
     }
 
     /**
-     * How long the wait may still last, if it needs a timer; otherwise 0. A decision or a tick comes within half of the
-     * longest wait, so on a fast link the wait for a decision costs no timer.
+     * How long the wait may still last, if it needs a timer; otherwise 0. A decision or a tick comes within half of
+     * {@link #LONGEST_WAIT_NANOS}, so on a fast link the wait for a decision costs no timer.
      */
     long lingers(long now) {
         long waited = now - proposedAt;
