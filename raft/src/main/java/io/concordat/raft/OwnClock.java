@@ -6,8 +6,8 @@ package io.concordat.raft;
  * tick to the next. A paused, cold or overloaded replica is patient by itself, and every timeout still ends after some
  * ticks.
  *
- * <p>A tick counts for as long as the next one may take if it is on time. A replica that may rest ticks seldom, so
- * that is a quarter of the election timeout, less the time for which its node leaves messages unread. It asks for a tick
+ * <p>A tick counts for as long as the next one may take if it is on time. A replica that may rest ticks seldom, so that
+ * is a quarter of the election timeout, less the time for which its node leaves messages unread. It asks for a tick
  * every 10 ms during an election, as a leader with unfinished work, and shortly before a timeout ends.
  *
  * <p>Timers hold real times, and are postponed by what this clock loses. Leases and heartbeats never use it.

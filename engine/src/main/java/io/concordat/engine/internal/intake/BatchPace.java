@@ -9,9 +9,9 @@ package io.concordat.engine.internal.intake;
  * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took, and only
  * until {@link #ENOUGH_BUNDLES} wait.
  *
- * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. But only the fastest recent decision shows
- * the link. What others take beyond it, they spend in queues, which more batches would lengthen. So the next batch waits
- * that long instead. Confined to the loop.
+ * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. But only the fastest recent decision
+ * shows the link. What others take beyond it, they spend in queues, which more batches would lengthen. So the next
+ * batch waits that long instead. Confined to the loop.
  */
 public final class BatchPace {
     public static final long LONGEST_WAIT_NANOS = 20_000_000;
