@@ -155,8 +155,22 @@ public final class SimulatedNode {
         return lossAsLearner && !votes();
     }
 
-    /** The disk may have lost its last records. */
-    public void damaged() {
+    /**
+     * Runs {@code damage}, after which the disk may have lost its last records. The watermark holds the term and the
+     * vote of one epoch only, so a log that has lost a handover has lost those too.
+     */
+    public void damage(Runnable damage) {
+        List<Long> epochs = monitors.stream().map(each -> each.image().epoch()).toList();
+        damage.run();
+        damaged();
+        for (int i = 0; i < epochs.size(); i++) {
+            if (monitors.get(i).image().epoch() < epochs.get(i)) {
+                forgetPromises(monitors.get(i));
+            }
+        }
+    }
+
+    private void damaged() {
         lossAsLearner |= !votes();
         hasLostState = true;
     }
@@ -164,7 +178,11 @@ public final class SimulatedNode {
     /** The disk is empty, or an older copy. */
     public void lostState() {
         damaged();
-        monitors.forEach(each -> each.invariants().replications().forEach(epoch -> epoch.stateLost(number)));
+        monitors.forEach(this::forgetPromises);
+    }
+
+    private void forgetPromises(ReplicaMonitor group) {
+        group.invariants().replications().forEach(epoch -> epoch.stateLost(number));
     }
 
     public void rolledBack() {

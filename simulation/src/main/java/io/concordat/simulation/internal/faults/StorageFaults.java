@@ -97,8 +97,7 @@ final class StorageFaults {
     private boolean damage(FaultKind kind, SimulatedNode node, long latestRestartMillis, Runnable damage) {
         context.count(kind, node);
         node.crash();
-        damage.run();
-        node.damaged();
+        node.damage(damage);
         context.restart(node, 10, latestRestartMillis);
         return true;
     }
