@@ -19,11 +19,10 @@ public record Load(int groups, double largeShare, boolean mild) {
     public static final int CLIENTS = 8;
 
     /**
-     * How much slower than the others one machine may become in a mild seed. The load takes half of a machine, and
-     * groups share no batches. So a PBFT primary of several groups that is more than twice as slow cannot order the
-     * load, and rightly loses its view.
+     * How much slower than the others one machine may become in a mild seed. A PBFT primary keeps a sixteenth of a
+     * core for each group. With less, it pauses for longer than a Byzantine one may, and so must lose its view.
      */
-    public int mildSlowdown(boolean primary) {
-        return primary && groups > 1 ? 2 : MILD_SLOWDOWN;
+    public int mildSlowdown(int cores, boolean primary) {
+        return primary ? Math.min(MILD_SLOWDOWN, 2 * MILD_SLOWDOWN * cores / groups) : MILD_SLOWDOWN;
     }
 }

@@ -61,7 +61,8 @@ final class CpuFaults {
         node.cpu().filter(cpu -> cpu.slowdown() == 1 && !(mild && sharing)).ifPresent(cpu -> {
             context.count(CpuFault.SLOW_CPU.word(), node);
             Load load = cluster.plan.load;
-            int worst = load != null && mild ? load.mildSlowdown(node.monitor.role() == Role.PRIMARY) : WORST_SLOWDOWN;
+            boolean primary = node.monitor.role() == Role.PRIMARY;
+            int worst = load != null && mild ? load.mildSlowdown(cpu.cores(), primary) : WORST_SLOWDOWN;
             cpu.slowDown((int) random.between(2, worst));
             context.later(1_000, 10_000, () -> cpu.slowDown(1));
         });
