@@ -75,7 +75,7 @@ abstract class Campaign implements RoleState {
     /** Many groups without a quorum must not keep the node busy. The timer keeps its precision. */
     @Override
     public boolean idle() {
-        return deadline - core.now() > core.config.idleNanos();
+        return deadline - core.now() > core.config.mostPerTickNanos();
     }
 
     /** Each voter counts once, and only if it is a member. */

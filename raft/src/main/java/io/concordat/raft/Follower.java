@@ -144,7 +144,9 @@ final class Follower implements RoleState {
     /** The election timer runs with full precision, or followers would campaign at the same time. */
     @Override
     public boolean idle() {
-        return deadline != UNSET && deadline - core.now() > core.config.idleNanos() && !core.recovery.stateLost();
+        return deadline != UNSET
+                && deadline - core.now() > core.config.mostPerTickNanos()
+                && !core.recovery.stateLost();
     }
 
     @Override

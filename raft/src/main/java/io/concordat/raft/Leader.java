@@ -247,7 +247,7 @@ final class Leader implements RoleState {
         return core.log.commit() == core.log.lastIndex()
                 && reads.isEmpty()
                 && !transfer.inProgress()
-                && hasQuorumAt(core.now() + core.config.idleNanos());
+                && hasQuorumAt(core.now() + core.config.mostPerTickNanos());
     }
 
     @Override

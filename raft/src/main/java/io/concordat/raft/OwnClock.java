@@ -23,9 +23,9 @@ final class OwnClock {
     /** Time after this does not count until the next tick. */
     private long countsUntil;
 
-    OwnClock(long electionNanos) {
-        this.mostPerTick = electionNanos / 4;
-        this.mostWhenBusy = Math.min(mostPerTick, Math.max(TICK_NANOS, electionNanos / TICKS_PER_TIMEOUT));
+    OwnClock(RaftConfig config) {
+        this.mostPerTick = config.mostPerTickNanos();
+        this.mostWhenBusy = Math.min(mostPerTick, Math.max(TICK_NANOS, config.electionNanos() / TICKS_PER_TIMEOUT));
     }
 
     /** Holds from the next tick on. */

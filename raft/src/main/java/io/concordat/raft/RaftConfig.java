@@ -77,9 +77,14 @@ record RaftConfig(
         return Math.min(heartbeatNanos, PROMPT_NANOS);
     }
 
+    /** The most that one tick counts on the {@link OwnClock}. A replica rests only while its timeouts last longer. */
+    long mostPerTickNanos() {
+        return electionNanos / 4;
+    }
+
     /** A little more than a heartbeat interval, so that each tick sends one. Far less than counts as a pause. */
     long idleNanos() {
-        return Math.min(heartbeatNanos + heartbeatNanos / 10, electionNanos / 4);
+        return Math.min(heartbeatNanos + heartbeatNanos / 10, mostPerTickNanos());
     }
 
     /**

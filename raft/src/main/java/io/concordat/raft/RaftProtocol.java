@@ -40,7 +40,7 @@ public final class RaftProtocol implements Protocol {
         this.fromPeers = new PeerMessages(core, roles);
         this.snapshotRequests = new SnapshotRequests(out::add);
         this.pauseNanos = core.config.electionNanos() / 2;
-        this.clock = new OwnClock(core.config.electionNanos());
+        this.clock = new OwnClock(core.config);
     }
 
     @Override

@@ -62,6 +62,20 @@ class PauseRulesTest {
         assertThat(c.at(1).leads()).isFalse();
     }
 
+    @Test
+    void aLeaderStopsRestingBeforeOneLateTickCouldEndItsTerm() {
+        for (long firstMillis = 0; firstMillis < 125; firstMillis++) {
+            TestCluster c = TestCluster.led(3, 1);
+            c.run(TICKS_PER_TIMEOUT);
+            c.isolate(1);
+            tickLate(c, 1, firstMillis);
+            while (c.at(1).leads() && c.at(1).protocol().idleNanos() > 0) {
+                tickLate(c, 1);
+            }
+            assertThat(c.at(1).leads()).as("first tick %d ms late", firstMillis).isTrue();
+        }
+    }
+
     /** Its ticks are on time, because the thread that ticks has little to do. */
     @Test
     void aRestingLeaderIsPatientWhileItsNodeReadsLate() {
