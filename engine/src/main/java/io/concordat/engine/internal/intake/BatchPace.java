@@ -9,20 +9,14 @@ package io.concordat.engine.internal.intake;
  * had: its clients would otherwise just miss that batch. This wait lasts no longer than the decision took, and only
  * until {@link #ENOUGH_BUNDLES} wait.
  *
- * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. But only the fastest recent decision
- * shows the link. What others take beyond it, they spend in queues, which more batches would lengthen. So the next
- * batch waits that long instead. Confined to the loop.
+ * <p>On a slow link the next batch follows after {@link #LONGEST_WAIT_NANOS}. More batches would only lengthen a queue,
+ * so it follows no sooner than the {@link QueueingDelay}. Confined to the loop.
  */
 public final class BatchPace {
     public static final long LONGEST_WAIT_NANOS = 20_000_000;
 
     /** Their own signatures cost several times as much as a batch, so waiting for more would only leave cores idle. */
     static final int ENOUGH_BUNDLES = 24;
-
-    /** After this time, a link that has become slower no longer counts as a queue. */
-    static final long MEMORY_NANOS = 30_000_000_000L;
-
-    private final long mostForQueues;
 
     /** The bundles of the newest batch; 0 if it has at most one session. */
     private int crowd;
@@ -33,33 +27,6 @@ public final class BatchPace {
     private long beforeNewest;
     private long proposedAt;
     private long longestWait;
-
-    /** The batch whose decision is being timed; 0 for none. */
-    private long timed;
-
-    private long timedSince;
-    private long fastest = Long.MAX_VALUE;
-    private long fastestAt;
-    private long queued;
-
-    /** {@code longestPauseNanos}: how long the protocol lets a leader hold back commands. */
-    BatchPace(long longestPauseNanos) {
-        this.mostForQueues = longestPauseNanos / 3;
-    }
-
-    /** After every input: the entries up to {@code decided} are committed. */
-    void decided(long now, long decided) {
-        if (timed == 0 || decided < timed) {
-            return;
-        }
-        timed = 0;
-        long took = now - timedSince;
-        if (took <= fastest || now - fastestAt > MEMORY_NANOS) {
-            fastest = took;
-            fastestAt = now;
-        }
-        queued = Math.min(mostForQueues, took - fastest);
-    }
 
     /** Whether the {@code waiting} bundles may be proposed now; the entries up to {@code decided} are committed. */
     boolean allows(long now, long decided, int waiting) {
@@ -85,20 +52,16 @@ public final class BatchPace {
         return expected == 0 && waited < LONGEST_WAIT_NANOS / 2 ? 0 : Math.max(0, longestWait - waited);
     }
 
-    void proposed(long now, int bundles, boolean severalSessions) {
+    void proposed(long now, int bundles, boolean severalSessions, long queuedNanos) {
         crowd = severalSessions ? bundles : 0;
         expected = 0;
         proposedAt = now;
-        longestWait = Math.max(LONGEST_WAIT_NANOS, queued);
+        longestWait = Math.max(LONGEST_WAIT_NANOS, queuedNanos);
     }
 
     void accepted(long index) {
         beforeNewest = newest;
         newest = index;
-        if (timed == 0) {
-            timed = index;
-            timedSince = proposedAt;
-        }
     }
 
     /** The proposals may be lost. */
@@ -106,6 +69,5 @@ public final class BatchPace {
         longestWait = 0;
         newest = 0;
         beforeNewest = 0;
-        timed = 0;
     }
 }

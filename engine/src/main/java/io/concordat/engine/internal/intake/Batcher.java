@@ -51,12 +51,14 @@ public final class Batcher {
     private final FairQueue queue = new FairQueue();
     private final Map<Long, List<Entry>> proposed = new TreeMap<>();
     private final DeadlineWatch deadlines = new DeadlineWatch();
-    private final BatchPace pace;
+    private final BatchPace pace = new BatchPace();
+    private final QueueingDelay queueing = new QueueingDelay();
     private final CatchUpPace catchUp;
     private final Laggards laggards = new Laggards();
     private long lagCheckedAt;
     private long slowdowns;
     private Loop.@Nullable Timer wakeUp;
+    private long wakesAt;
     private long lastProposal;
     private boolean refusesWrites;
     private Effect.Intake intake = Effect.Intake.OPEN;
@@ -73,7 +75,6 @@ public final class Batcher {
         this.progress = progress;
         this.replica = replica;
         this.batchBytes = context.limits().batchBytes();
-        this.pace = new BatchPace(protocol.longestPauseNanos());
         this.catchUp = new CatchUpPace(protocol.longestPauseNanos());
         this.lagCheckedAt = context.clock().monotonicNanos();
     }
@@ -128,9 +129,9 @@ public final class Batcher {
         boolean due = deadlines.due(protocol.proposableTime(lastStep));
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
         long now = context.clock().monotonicNanos();
-        pace.decided(now, progress.handed().index());
+        queueing.decided(now, progress.handed().index());
         if (!catchUp.allows(now, progress.handed().index())) {
-            wakeAfter(queue.size() == 0 && !due ? 0 : catchUp.pauseLeft(now));
+            wakeAfter(now, queue.size() == 0 && !due ? 0 : catchUp.pauseLeft(now));
             return;
         }
         while (leads() && intake.taken() && protocol.proposable()) {
@@ -141,12 +142,13 @@ public final class Batcher {
                             && pace.allows(now, progress.handed().index(), queue.size());
             List<Entry> batch = room ? nextBatch() : List.of();
             if (batch.isEmpty() && !due) {
-                wakeAfter(queue.size() == 0 ? 0 : pace.lingers(now));
+                wakeAfter(now, queue.size() == 0 ? 0 : pace.lingers(now));
                 return;
             }
             long id = ++lastProposal;
-            pace.proposed(now, batch.size(), hasSeveralSessions(batch));
-            wakeAfter(0);
+            long queued = Math.min(queueing.nanos(), protocol.longestPauseNanos() / 3);
+            pace.proposed(now, batch.size(), hasSeveralSessions(batch), queued);
+            wakeAfter(now, 0);
             if (!batch.isEmpty()) {
                 proposed.put(id, batch);
             }
@@ -163,12 +165,14 @@ public final class Batcher {
         }
     }
 
-    /** Calls {@link #next} after a delay, unless such a call is pending; 0 takes it back. */
-    private void wakeAfter(long nanos) {
-        if (nanos == 0 && wakeUp != null) {
+    /** Calls {@link #next} after a delay, unless such a call comes by then anyway; 0 takes it back. */
+    private void wakeAfter(long now, long nanos) {
+        if (wakeUp != null && (nanos == 0 || wakesAt - now > nanos)) {
             wakeUp.cancel();
             wakeUp = null;
-        } else if (nanos > 0 && wakeUp == null) {
+        }
+        if (nanos > 0 && wakeUp == null) {
+            wakesAt = now + nanos;
             wakeUp = replica.loop.schedule(nanos, () -> replica.post(() -> wakeUp = null));
         }
     }
@@ -233,6 +237,7 @@ public final class Batcher {
     public void accepted(Effect.Accepted accepted) {
         proposed.remove(accepted.proposalId());
         pace.accepted(accepted.index());
+        queueing.accepted(replica.now(), accepted.index());
         catchUp.accepted(replica.now(), accepted.index());
         deadlines.accepted(accepted.proposalId(), accepted.index());
     }
@@ -255,6 +260,7 @@ public final class Batcher {
     public void roleChanged(Effect.RoleChanged before) {
         Effect.RoleChanged now = replica.role();
         pace.leaderChanged();
+        queueing.leaderChanged();
         catchUp.leaderChanged();
         if (context.everyMember()) {
             passOn();

@@ -25,6 +25,8 @@ class BatchWaitTest {
     private final FakeClient client = new FakeClient(ContractNode.CLIENT);
     private final List<LogEntry> log = new ArrayList<>();
 
+    private int applied;
+
     @BeforeEach
     void lead() {
         leader.lead(leader.main());
@@ -47,6 +49,49 @@ class BatchWaitTest {
         stage.advance(ofMillis(1));
         leader.emit(leader.main(), new Effect.Apply(List.copyOf(log)));
         assertThatTheNextBundleWaits(ofMillis(1));
+    }
+
+    @Test
+    void aDecisionMovesTheEndOfTheWaitForward() {
+        leader.submit(client, ContractNode.open(ContractNode.CLIENT));
+        decide();
+        leader.submit(client, ContractNode.commands(ContractNode.CLIENT, 1, "queued"));
+        stage.advance(ofMillis(150));
+        decide();
+        stage.hold("group-main");
+        leader.submit(client, ContractNode.commands(ContractNode.CLIENT, 2, "a"));
+        leader.submit(new FakeClient(ContractNode.OTHER_CLIENT), ContractNode.open(ContractNode.OTHER_CLIENT));
+        stage.release();
+        leader.submit(client, ContractNode.commands(ContractNode.CLIENT, 3, "b"));
+        stage.advance(ofMillis(12));
+        decide();
+
+        stage.advance(ofMillis(11));
+        assertThat(batchSizes()).containsExactly(1, 1, 2);
+        stage.advance(ofMillis(1));
+        assertThat(batchSizes()).containsExactly(1, 1, 2, 1);
+    }
+
+    @Test
+    void aQueueHoldsCommandsBackForAThirdOfTheLongestPauseAtMost() {
+        leader.submit(client, ContractNode.open(ContractNode.CLIENT));
+        decide();
+        leader.submit(client, ContractNode.commands(ContractNode.CLIENT, 1, "queued"));
+        stage.advance(ofMillis(900));
+        decide();
+        for (int number = 2; number <= 4; number++) {
+            leader.submit(client, ContractNode.commands(ContractNode.CLIENT, number, "a"));
+        }
+
+        stage.advance(Duration.ofNanos(leader.main().longestPauseNanos() / 3 - 1));
+        assertThat(batchSizes()).hasSize(4);
+        stage.advance(Duration.ofNanos(1));
+        assertThat(batchSizes()).hasSize(5);
+    }
+
+    private void decide() {
+        leader.emit(leader.main(), new Effect.Apply(List.copyOf(log.subList(applied, log.size()))));
+        applied = log.size();
     }
 
     @Test
