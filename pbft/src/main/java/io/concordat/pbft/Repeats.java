@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * When one member gets again what its beats show as missing. A missing message is usually still queued, not lost, and
  * each copy makes that queue longer. So a repeat needs a gap that has lasted, or a new connection. Each further repeat
- * waits twice as long, up to T.
+ * waits twice as long, up to 2 T.
  */
 final class Repeats {
     private final long requestNanos;
@@ -57,7 +57,7 @@ final class Repeats {
         if (now - gap.since() < gap.pause()) {
             return false;
         }
-        gaps.put(subject, new Gap(view, index, now, Math.max(first, Math.min(requestNanos, 2 * gap.pause()))));
+        gaps.put(subject, new Gap(view, index, now, 2 * Math.min(requestNanos, gap.pause())));
         return true;
     }
 }
