@@ -96,6 +96,14 @@ public final class ClusterTime {
     }
 
     /**
+     * Expects no progress of the leader's time for the last {@code nanos} before {@code now}. A busy replica reads
+     * proposals late, which lowers its {@link #limit}. It must not demand the time that it has made the leader lose.
+     */
+    public void excuse(long nanos, long now) {
+        leastAt = Math.min(now, leastAt + nanos);
+    }
+
+    /**
      * The latest time for which a quorum votes now. It is behind the leader's time if a proposal reached the other
      * replicas late, because they measure from its arrival.
      */

@@ -126,6 +126,7 @@ public final class PbftProtocol implements Protocol {
 
     /** The one timer: it forwards the oldest requests, and makes this replica complain. */
     private void watchPrimary() {
+        core.time.excuse(monitor.uncounted(core.now()), core.now());
         long round = changer.newViewDue() ? 0 : requests.round();
         int primary = core.view.primary();
         Awaited ofView = round == 0 ? Awaited.NOTHING : Awaited.ROUND;

@@ -158,10 +158,23 @@ final class PrimaryMonitor {
     }
 
     private void advance(long elapsed, Observation seen) {
-        long own = seen.standing() == Standing.CURRENT ? Math.min(elapsed, TICK_NANOS) : 0;
-        idle = seen.idle() ? idle + own : 0;
-        waited += Math.max(own, elapsed / SLOWEST_CLOCK);
+        idle = seen.idle() ? idle + ticked(elapsed, seen) : 0;
+        waited += counted(elapsed, seen);
         silence += seen.standing() == Standing.ISOLATED ? 0 : Math.min(elapsed, LONGEST_TICK_NANOS);
+    }
+
+    private static long ticked(long elapsed, Observation seen) {
+        return seen.standing() == Standing.CURRENT ? Math.min(elapsed, TICK_NANOS) : 0;
+    }
+
+    private static long counted(long elapsed, Observation seen) {
+        return Math.max(ticked(elapsed, seen), elapsed / SLOWEST_CLOCK);
+    }
+
+    /** The time since the last tick that the own clock leaves out. None without a timer: ticks may then be rare. */
+    long uncounted(long now) {
+        Observation seen = last;
+        return seen == null || seen.awaited() == Awaited.NOTHING ? 0 : now - tickedAt - counted(now - tickedAt, seen);
     }
 
     private @Nullable String reason(long now, Observation seen) {

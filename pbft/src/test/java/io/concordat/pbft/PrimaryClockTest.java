@@ -3,6 +3,7 @@ package io.concordat.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.PrePrepare;
@@ -120,6 +121,31 @@ class PrimaryClockTest {
         assertThat(backups).allSatisfy(m -> assertThat(m.view()).isEqualTo(1));
     }
 
+    /** Each late proposal lowers what the backups accept, so a correct primary cannot make up for the lost time. */
+    @Test
+    void busyBackupsDoNotDemandTheTimeThatTheirQueuesHaveCost() {
+        long start = reached();
+        List<TestMember> backups = group.all.subList(1, 4);
+        Bundle request = TestMember.request(2);
+        backups.forEach(m -> m.step(new Event.BundlePending(request)));
+        for (int second = 1; second <= 6; second++) {
+            for (int tick = 0; tick < 10; tick++) {
+                group.now += SECOND / 10 - PrimaryMonitor.TICK_NANOS;
+                group.pass(10);
+            }
+            propose(2 + second, start + second * SECOND / 2, second == 6 ? List.of(request) : List.of());
+        }
+        assertThat(reached()).isEqualTo(start + 3 * SECOND);
+
+        backups.forEach(m -> m.step(new Event.Due(start + 5 * SECOND + SECOND / 2)));
+        group.pass(2_500);
+
+        assertThat(backups).allSatisfy(m -> assertThat(m.view()).isZero());
+        group.pass(2_200);
+        assertThat(backups).as("the deadline itself still counts").allSatisfy(m -> assertThat(m.view())
+                .isEqualTo(1));
+    }
+
     /** In an idle group nothing else would end its view, and no later change could remove it. */
     @Test
     void aPrimaryThatWithholdsTheFirstBatchOfAnEpochIsReplaced() {
@@ -143,7 +169,11 @@ class PrimaryClockTest {
     }
 
     private void propose(int slot, long nanos) {
-        Batch batch = Batch.of(slot, nanos, 0, List.of());
+        propose(slot, nanos, List.of());
+    }
+
+    private void propose(int slot, long nanos, List<Bundle> bundles) {
+        Batch batch = Batch.of(slot, nanos, 0, bundles);
         Statement statement =
                 TestSignatures.signed(Phase.PRE_PREPARE, 0, slot, batch.digest(TestSignatures.CONTEXT), 1);
         for (int backup = 2; backup <= 4; backup++) {
