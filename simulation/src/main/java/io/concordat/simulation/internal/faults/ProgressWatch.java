@@ -127,13 +127,24 @@ public final class ProgressWatch {
     private boolean anyIsBehind() {
         boolean any = false;
         for (int group = 0; group < load.groups() && !checks.broken(); group++) {
-            SortedMap<Integer, Long> executed = new TreeMap<>();
-            for (SimulatedNode node : cluster.correctNodes()) {
-                executed.put(node.number, cluster.invariantsOf(group).execution.applied(node.number));
-            }
-            any |= invariants(group).lagsShrink(executed);
+            // Only the primary can slow a group down for a member that lags, and a Byzantine one need not.
+            any |= invariants(group).lagsShrink(hasByzantinePrimary(group) ? new TreeMap<>() : executed(group));
         }
         return any;
+    }
+
+    private boolean hasByzantinePrimary(int group) {
+        return cluster.correctNodes().stream()
+                .map(node -> node.monitor(group).status())
+                .anyMatch(status -> status != null && cluster.byzantine.contains(status.leader()));
+    }
+
+    private SortedMap<Integer, Long> executed(int group) {
+        SortedMap<Integer, Long> all = new TreeMap<>();
+        for (SimulatedNode node : cluster.correctNodes()) {
+            all.put(node.number, cluster.invariantsOf(group).execution.applied(node.number));
+        }
+        return all;
     }
 
     private SortedMap<Integer, Standing> standings(int group) {
