@@ -13,6 +13,7 @@ import io.concordat.simulation.internal.invariants.ProgressInvariants.Standing;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.time.VirtualTime;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -133,10 +134,14 @@ public final class ProgressWatch {
         return any;
     }
 
+    /** Of the latest view that has begun: a member that lags may still follow the primary of an earlier one. */
     private boolean hasByzantinePrimary(int group) {
         return cluster.correctNodes().stream()
                 .map(node -> node.monitor(group).status())
-                .anyMatch(status -> status != null && cluster.byzantine.contains(status.leader()));
+                .filter(status -> status != null && status.leader() != 0)
+                .max(Comparator.comparingLong(Protocol.Status::term))
+                .filter(status -> cluster.byzantine.contains(status.leader()))
+                .isPresent();
     }
 
     private SortedMap<Integer, Long> executed(int group) {
