@@ -1,0 +1,106 @@
+package io.concordat.pbft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordat.pbft.PbftMessage.PrePrepare;
+import io.concordat.pbft.TestGroup.Flight;
+import io.concordat.protocol.Event;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What late proposals cost a group of correct members. The first primary is node 1, and the request timeout is 2 s. */
+class LostClusterTimeTest {
+    private static final long SECOND = 1_000_000_000L;
+
+    private final TestGroup group = new TestGroup(4);
+
+    @BeforeEach
+    void oneBatch() {
+        group.settle();
+        group.request(1);
+        group.settle();
+        group.pass(600);
+    }
+
+    @Test
+    void proposalsThatAreLateByLessThanHalfASecondCostNoView() {
+        proposeWithDelay(400);
+
+        awaitDeadline();
+
+        assertThat(group.member(2).view()).isZero();
+    }
+
+    @Test
+    void theTimeLostOnASlowLinkCostsOneViewAtMost() {
+        proposeWithDelay(650);
+
+        awaitDeadline();
+        awaitDeadline();
+
+        assertThat(group.member(2).view()).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void theTimeLostInAPauseWhileAnotherMemberIsDownCostsOneViewAtMost() {
+        group.member(4).crash();
+        group.pass(2_000);
+        group.sent.clear();
+        group.member(3).down = true;
+        group.propose(1, 2);
+        group.pass(4_000);
+        group.member(3).down = false;
+        group.sent.stream().filter(f -> f.to() == 3).toList().forEach(group::deliver);
+        group.settle();
+        assertThat(group.executed()).containsOnly(3L);
+
+        awaitDeadline();
+        awaitDeadline();
+
+        assertThat(group.member(2).view()).isLessThanOrEqualTo(1);
+    }
+
+    private void proposeWithDelay(long millis) {
+        group.lose(f -> f.message() instanceof PrePrepare);
+        for (int number = 2; number < 62; number++) {
+            group.sent.clear();
+            group.request(number);
+            group.settle();
+            List<Flight> proposals = group.sent.stream()
+                    .filter(f -> f.message() instanceof PrePrepare)
+                    .toList();
+            group.pass(millis);
+            proposals.forEach(group::deliver);
+            group.settle();
+        }
+        group.loseNothing();
+        assertThat(group.executed()).containsOnly(62L);
+    }
+
+    /** As the engine does, tells each backup when a deadline is due, until the primary may propose that time. */
+    private void awaitDeadline() {
+        group.pass(600);
+        long deadline = time(primary()) + 5 * SECOND;
+        long latest = group.now + 60 * SECOND;
+        while (time(primary()) < deadline) {
+            assertThat(group.now).as("the clock, while the deadline waits").isLessThan(latest);
+            for (TestMember member : group.all) {
+                if (!member.down && member != primary() && time(member) >= deadline) {
+                    member.step(new Event.Due(deadline));
+                }
+            }
+            group.pass(10);
+        }
+        group.request(100 + (int) (group.now / SECOND));
+        group.settle();
+    }
+
+    private TestMember primary() {
+        return group.member(1 + (int) (group.member(2).view() % group.all.size()));
+    }
+
+    private long time(TestMember member) {
+        return member.protocol.proposableTime(group.now);
+    }
+}
