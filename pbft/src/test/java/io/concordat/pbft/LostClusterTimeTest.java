@@ -18,8 +18,7 @@ class LostClusterTimeTest {
     @BeforeEach
     void oneBatch() {
         group.settle();
-        group.request(1);
-        group.settle();
+        group.requests(1);
         group.pass(600);
     }
 
@@ -48,7 +47,7 @@ class LostClusterTimeTest {
         group.pass(2_000);
         group.sent.clear();
         group.member(3).down = true;
-        group.propose(1, 2);
+        group.propose(1, 100);
         group.pass(4_000);
         group.member(3).down = false;
         group.sent.stream().filter(f -> f.to() == 3).toList().forEach(group::deliver);
@@ -63,10 +62,9 @@ class LostClusterTimeTest {
 
     private void proposeWithDelay(long millis) {
         group.lose(f -> f.message() instanceof PrePrepare);
-        for (int number = 2; number < 62; number++) {
+        for (int batch = 0; batch < 60; batch++) {
             group.sent.clear();
-            group.request(number);
-            group.settle();
+            group.requests(1);
             List<Flight> proposals = group.sent.stream()
                     .filter(f -> f.message() instanceof PrePrepare)
                     .toList();
@@ -92,8 +90,7 @@ class LostClusterTimeTest {
             }
             group.pass(10);
         }
-        group.request(100 + (int) (group.now / SECOND));
-        group.settle();
+        group.requests(1);
     }
 
     private TestMember primary() {
