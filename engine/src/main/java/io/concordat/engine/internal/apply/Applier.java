@@ -336,7 +336,7 @@ public final class Applier {
      */
     public void confirmed(long index, @Nullable SnapshotId source, Runnable then) {
         onLoop(() -> {
-            if (standing.confirmed(index, snapshots.newestOther(source))) {
+            if (standing.confirmed(index, snapshots.newestOther(source), applied)) {
                 ChangeFeed changes = context.group().changes();
                 if (changes != null) {
                     changes.resume(applied);

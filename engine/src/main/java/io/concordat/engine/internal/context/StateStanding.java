@@ -21,7 +21,11 @@ import org.slf4j.Logger;
 public final class StateStanding {
     private static final Logger LOG = Logs.of(StateStanding.class);
     private static final String FILE = "standing";
+    /** A file of its own, because release 0.4 rejects any addition to {@link #FILE}. */
+    private static final String REPAIR_FILE = "standing-repair";
+
     private static final String NEXT_FILE = "standing.next";
+    private static final Bytes REPAIR_TAG = Bytes.utf8("concordat/standing-repair/1\n");
     private static final Bytes TAG = Bytes.utf8("concordat/standing/1\n");
     private static final int MOST_BYTES = 512;
     private static final long NEVER = Long.MAX_VALUE;
@@ -30,6 +34,8 @@ public final class StateStanding {
     private final int group;
     private volatile Facts facts;
     private volatile Facts stored;
+    private volatile long repairedAt;
+    private volatile long storedRepair;
 
     /**
      * @param differsAt the newest index at which the state differed from that of a quorum; 0 for none
@@ -68,6 +74,32 @@ public final class StateStanding {
         this.group = group;
         this.stored = read(node.setup().disk(), group);
         this.facts = stored;
+        try {
+            this.storedRepair = readRepair(node.setup().disk().snapshots(group));
+        } catch (IOException | MalformedException e) {
+            this.facts = unreadable(group, REPAIR_FILE, e, stored);
+        }
+        this.repairedAt = storedRepair;
+    }
+
+    private static long readRepair(SnapshotFolder folder) throws IOException, MalformedException {
+        try {
+            Bytes file = folder.read(REPAIR_FILE, MOST_BYTES);
+            ByteReader in = new ByteReader(file);
+            in.raw(REPAIR_TAG.length());
+            long index = in.u64();
+            if (!encodeRepair(index).equals(file)) {
+                throw new MalformedException("its checksum is wrong");
+            }
+            return index;
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
+    }
+
+    private static Bytes encodeRepair(long index) {
+        Bytes content = new ByteWriter(MOST_BYTES).raw(REPAIR_TAG).u64(index).toBytes();
+        return Bytes.concat(content, Hash.of(content).bytes());
     }
 
     /** Whether a stopped member would be outvoted after a start from its snapshot at {@code index}. Blocks. */
@@ -81,13 +113,17 @@ public final class StateStanding {
         } catch (NoSuchFileException e) {
             return Facts.NONE;
         } catch (IOException | MalformedException e) {
-            LOG.warn(
-                    "group {}: the file '{}' cannot be read ({}), so a quorum must confirm the state",
-                    group,
-                    FILE,
-                    e.getMessage());
-            return new Facts(1, NEVER, 0, List.of());
+            return unreadable(group, FILE, e, Facts.NONE);
         }
+    }
+
+    private static Facts unreadable(int group, String file, Exception cause, Facts known) {
+        LOG.warn(
+                "group {}: the file '{}' cannot be read ({}), so a quorum must confirm the state",
+                group,
+                file,
+                cause.getMessage());
+        return new Facts(Math.max(1, known.differsAt()), NEVER, known.rightBase(), known.quorum());
     }
 
     /** A replica begins with the state at {@code index}. */
@@ -105,6 +141,15 @@ public final class StateStanding {
     /** The newest index at which the state differed from that of a quorum; 0 for none. */
     public long differsAt() {
         return facts.differsAt();
+    }
+
+    /**
+     * The index that was executed when the last repair ended; 0 for never. The state was replaced at that index or
+     * before, so results up to it may have come from a differing state. Release 0.4 has stored only {@link #differsAt},
+     * which is therefore the least value.
+     */
+    public long repairedAt() {
+        return Math.max(repairedAt, differsAt());
     }
 
     /** Earlier snapshots may hold a difference. */
@@ -136,10 +181,12 @@ public final class StateStanding {
      * now.
      *
      * @param newestSnapshot the newest one that may have been taken of a differing state
+     * @param executed the index of the present state
      */
-    public synchronized boolean confirmed(long index, long newestSnapshot) {
+    public synchronized boolean confirmed(long index, long newestSnapshot, long executed) {
         boolean current = outvoted() && index >= facts.differsAt();
         if (current) {
+            repairedAt = Math.max(repairedAt, executed);
             facts = new Facts(
                     facts.differsAt(),
                     Math.max(facts.differsAt(), newestSnapshot + 1),
@@ -151,23 +198,32 @@ public final class StateStanding {
 
     /** Writes the file if it is outdated. Called regularly, so a failed write is repeated. */
     public void store() {
-        if (!facts.equals(stored)) {
+        if (!facts.equals(stored) || repairedAt != storedRepair) {
             node.readLoop().execute(this::write);
         }
     }
 
+    private static void replace(SnapshotFolder folder, String file, Bytes content) throws IOException {
+        folder.write(NEXT_FILE, content);
+        folder.sync(NEXT_FILE);
+        folder.rename(NEXT_FILE, file);
+        folder.syncNames();
+    }
+
     private void write() {
         Facts now = facts;
-        if (now.equals(stored)) {
-            return;
-        }
+        long repair = repairedAt;
         try {
             SnapshotFolder folder = node.setup().disk().snapshots(group);
-            folder.write(NEXT_FILE, now.encode());
-            folder.sync(NEXT_FILE);
-            folder.rename(NEXT_FILE, FILE);
-            folder.syncNames();
-            stored = now;
+            // In this order, a member that starts as confirmed also knows of its repair.
+            if (repair != storedRepair) {
+                replace(folder, REPAIR_FILE, encodeRepair(repair));
+                storedRepair = repair;
+            }
+            if (!now.equals(stored)) {
+                replace(folder, FILE, now.encode());
+                stored = now;
+            }
         } catch (IOException e) {
             LOG.debug("group {}: the file '{}' is written later: {}", group, FILE, e.getMessage());
         }
