@@ -47,6 +47,7 @@
     <module>etcd</module>
     <module>cli</module>
     <module>examples</module>
+    <module>acceptance</module>
     <module>release</module>
   </modules>
   <properties>

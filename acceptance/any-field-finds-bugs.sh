@@ -4,32 +4,22 @@
 # only if it breaks an invariant that the defect's file names, and passes without the defect, and also without the attacks.
 # ALL=1 continues after six, which takes up to half an hour.
 . "$(dirname "$0")/lib.sh"
-. "$ROOT/acceptance/planting.sh"
+. "$ROOT/acceptance/bugs.sh"
 SEEDS=$(scaled 2000 20)
-BUGS="F12 F24 F04 F15 F07 F03 F14 F05"
+SIM="--protocol pbft --byzantine any-field --faults client-crash,client-flood,reset --sim-time 6s"
 LEAST=6
 
-ATTACK=(--protocol pbft --byzantine any-field --faults client-crash,client-flood,reset)
-
-search() {
-  local found
-  found=$(first_seed "$1" "${ATTACK[@]}")
-  if [[ $found == seed* ]] && ! sim_with "$1" "${ATTACK[@]}" --seed "$(cut -d' ' -f2 <<< "$found")" --only-messages none > /dev/null; then
-    found="also without the attacks: $found"
+found=()
+for bug in F12 F24 F04 F15 F07 F03 F14 F05; do
+  [ ${#found[@]} -ge "$LEAST" ] && [ -z "${ALL:-}" ] && break
+  verdict=$(plant "$STATE/$bug" "$bug")
+  say "$verdict"
+  [[ $verdict =~ caught:\ seed\ ([0-9]+) ]] || continue
+  if with_bug "$STATE/$bug/$bug" sim $SIM --shrink 0s --seed "${BASH_REMATCH[1]}" --only-messages none > /dev/null; then
+    found+=("$bug")
+  else
+    say "$bug does not count, because the seed fails even without the attacks"
   fi
-  echo "$found"
-}
-
-build_scratch || { say "the scratch copy does not build"; exit 1; }
-plant $BUGS || exit 1
-FOUND=0
-JUDGED=""
-for bug in $BUGS; do
-  [ "$FOUND" -ge "$LEAST" ] && [ -z "${ALL:-}" ] && break
-  step "$bug" search "$bug"
-  JUDGED="$JUDGED $bug"
-  say "$bug, $(header "$bug" "$bug"): $(cat "$STATE/$bug")"
-  grep -q '^seed' "$STATE/$bug" && FOUND=$((FOUND + 1))
 done
-expect "$FOUND are found, at least $LEAST" test "$FOUND" -ge "$LEAST"
-finish "{\"found\":$FOUND,\"planted\":$(wc -w <<< "$BUGS"),\"seeds\":$SEEDS,\"foundBy\":$(verdicts $JUDGED)}"
+expect "${#found[@]} are found, at least $LEAST" test ${#found[@]} -ge "$LEAST"
+finish "{\"found\":${#found[@]},\"bugs\":\"${found[*]}\",\"seeds\":$SEEDS}"

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Every known bug that makes sense here (acceptance/mutants) of Raft (R01 to R98), storage (S01 to S12) and what both
-# protocols share (X01 to X12), planted one at a time: at least 95 % are caught, by tests or within 1,000 seeds of the
-# simulator; a harmless change survives both. Says who caught each, and names survivors with the reason their file gives.
+# BUGS selects ids or modules, such as BUGS="raft E01". A simulation gets up to 1,000 seeds.
 . "$(dirname "$0")/lib.sh"
-. "$ROOT/acceptance/planting.sh"
+. "$ROOT/acceptance/bugs.sh"
+SEEDS=$(scaled 1000 200)
 
-build_scratch || { say "the scratch copy does not build"; exit 1; }
-account_for $(printf 'R%02d ' $(seq 1 79)) $(printf 'S%02d ' $(seq 1 12)) $(printf 'X%02d ' $(seq 1 11))
-judge_catalogue RSX harmless
+plant "$STATE" ${BUGS:-} | tee "$STATE/verdicts" >&2
+status=${PIPESTATUS[0]}
+[ "$status" = 0 ] || [ "$status" = 7 ] || exit "$status"
+expect "every bug is caught" test "$status" = 0
+finish "$(jq -Rnc '[inputs / " "] | {planted: length, missed: map(select(.[1] == "missed:")[0])}' "$STATE/verdicts")"

@@ -2,7 +2,6 @@ package io.concordat.cli.gates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,7 +9,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The acceptance scripts run rarely, so the build checks what would break them unnoticed. */
 class AcceptanceFilesTest {
@@ -66,7 +64,7 @@ class AcceptanceFilesTest {
                 "snapshots", List.of("fetching the snapshot"),
                 "status-page", List.of("all members ready"),
                 "verify-finds-changed-bytes", List.of(" from offset"),
-                "wrong-answers-are-found", List.of("not linearizable", "one-lock-holder"));
+                "wrong-answers-are-found", List.of("not linearizable"));
         phrases.forEach((script, ofScript) -> ofScript.forEach(phrase -> {
             assertThat(SourceTree.read(ACCEPTANCE.resolve(script + ".sh"))).contains(phrase.strip());
             assertThat(sources.contains(phrase))
@@ -90,25 +88,5 @@ class AcceptanceFilesTest {
                             .filteredOn(line -> line.contains(fileAndText[1]))
                             .hasSize(1);
                 });
-    }
-
-    @Test
-    void everyPlantedBugStillApplies(@TempDir Path home) throws IOException, InterruptedException {
-        Path control = Files.writeString(home.resolve("control.bug"), "--- LICENSE\n<<<\nno such text\n===\n>>>\n");
-        ProcessBuilder check = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                ACCEPTANCE.resolve("PlantBugs.java").toString(),
-                "--check",
-                SourceTree.root().toString());
-        SourceTree.files(ACCEPTANCE, ".bug").forEach(bug -> check.command().add(bug.toString()));
-        check.command().add(control.toString());
-        Path output = home.resolve("output");
-        check.redirectOutput(output.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start()
-                .waitFor();
-        assertThat(Files.readAllLines(output))
-                .containsExactly("control.bug does not apply: LICENSE no longer says: no such text");
     }
 }

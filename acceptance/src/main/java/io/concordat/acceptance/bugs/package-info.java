@@ -1,0 +1,5 @@
+/** Plants known bugs into copies of the sources, to show that tests catch them. CONTRIBUTING describes the files. */
+@NullMarked
+package io.concordat.acceptance.bugs;
+
+import org.jspecify.annotations.NullMarked;
